@@ -35,7 +35,8 @@ const TAKEN_OVER_AT_ALL: Duration = Duration::from_millis(500);
 const ON_THEIR_WAY: u64 = 9 * 256;
 
 /// Runs at a time: each measures time, and mostly waits for its next lines.
-static TURNS: Semaphore = Semaphore::const_new(3);
+const AT_A_TIME: u32 = 3;
+static TURNS: Semaphore = Semaphore::const_new(AT_A_TIME as usize);
 
 /// Points that fire while they are in the set.
 #[derive(Default)]
@@ -174,14 +175,15 @@ fn missing(report: &RunReport, detector: DetectorKind, reasons: &[Absence]) -> u
 }
 
 /// Plants faults of one kind in some detectors for a while, and looks at all that must hold.
-/// Returns how long it took to do without them.
+/// Returns how long it took to do without them, or which sound voter was late.
 async fn faulty(
     fed: Fed,
     kind: usize,
     reasons: &'static [Absence],
-    faulty: Vec<DetectorKind>,
-) -> Duration {
-    let _turn = TURNS.acquire().await.unwrap();
+    faulty: &[DetectorKind],
+    turns: u32,
+) -> Result<Duration, String> {
+    let _turns = TURNS.acquire_many(turns).await.unwrap();
     let points: Vec<&'static str> = faulty.iter().map(|&d| fault_points(d)[kind]).collect();
     let live = Live::start(fed).await;
     live.judge(3_000).await;
@@ -200,18 +202,22 @@ async fn faulty(
     let healed = live.judged().0;
     live.judge(6_000).await;
     let report = live.finish().await;
-    for &detector in &faulty {
+    for &detector in faulty {
         let named = missing(&report, detector, reasons);
         assert!(named > 0, "{points:?}: {:?}", report.verdicts.missing);
     }
     for other in fed.voters.iter().filter(|v| !faulty.contains(v)) {
         let gone = missing(&report, *other, reasons);
-        assert_eq!(gone, 0, "{points:?} took {other:?} with it: {:?}", report.verdicts.missing);
+        let said = format!("{points:?} took {other:?} with it: {:?}", report.verdicts.missing);
+        if gone > 0 {
+            assert_eq!(gone, missing(&report, *other, &[Absence::Late]), "{said}");
+            return Err(said);
+        }
     }
     let back = report.verdicts.total - healed + before - 2 * ON_THEIR_WAY;
     assert!(report.verdicts.by_voters > back, "{points:?}: {:?}", report.verdicts);
     println!("{points:?}: over in {taken_over:?}, latency {:?} ms", report.latency_ms);
-    taken_over
+    Ok(taken_over)
 }
 
 async fn each_and_all(kind: usize, reasons: &'static [Absence]) {
@@ -221,7 +227,14 @@ async fn each_and_all(kind: usize, reasons: &'static [Absence]) {
     // Neighbours vote on what the sequence has nothing to say on, profiles on what accounts do.
     runs.push((OTHERS, vec![DetectorKind::Neighbours]));
     runs.push((LOGINS, vec![DetectorKind::Users]));
-    let runs = runs.into_iter().map(|(fed, detectors)| faulty(fed, kind, reasons, detectors));
+    let runs = runs.into_iter().map(|(fed, detectors)| async move {
+        match faulty(fed, kind, reasons, &detectors, 1).await {
+            Ok(time) => time,
+            // The busy loops of the runs beside it can keep a sound voter from the processors for
+            // longer than the patience. Without them it has to be in time.
+            Err(_) => faulty(fed, kind, reasons, &detectors, AT_A_TIME).await.unwrap(),
+        }
+    });
     let times = runs.collect::<JoinSet<_>>().join_all().await;
     let (quickest, slowest) = (times.iter().min(), times.iter().max());
     assert!(quickest.is_some_and(|&t| t <= TAKEN_OVER_WITHIN), "{times:?}");
