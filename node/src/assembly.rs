@@ -17,7 +17,8 @@
 //!    ├─ notify
 //!    ├─ syslog
 //!    ├─ nats
-//!    └─ responses
+//!    ├─ responses
+//!    └─ selector
 //! ```
 //! What a node does with others goes on with what it knew, which stands outside of these actors.
 //! A detector's exit is mended by its supervisor: its shard's entities and all batches on their way
@@ -105,7 +106,7 @@ pub const SERVICES: [&str; 10] = [
 ];
 
 /// What is in the branch `edge`, in this order.
-pub const EDGE: [&str; 5] = ["api", "notify", "syslog", "nats", "responses"];
+pub const EDGE: [&str; 6] = ["api", "notify", "syslog", "nats", "responses", "selector"];
 
 /// Comes back for ever: with such pauses there are never as many restarts within the window. Each
 /// goes on from what was kept in the hour before.
@@ -128,7 +129,7 @@ pub struct Around {
     /// Deals events to the shards.
     pub dealer: Service,
     /// Answers people and programs, and tells them what is found: [`EDGE`].
-    pub edge: [Service; 5],
+    pub edge: [Service; EDGE.len()],
 }
 
 /// What a node's forecasts are made from, and where the forecaster is asked.

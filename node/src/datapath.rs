@@ -32,7 +32,7 @@ pub use hours::history;
 pub use split::{Portion, Route, messages, parts, split};
 pub use view::{ClusterView, Owner, Peer};
 
-use crate::assembly::{Around, Forecasts, Parts, References, start_all};
+use crate::assembly::{Around, EDGE, Forecasts, Parts, References, start_all};
 use crate::explanation::{Depth, explain};
 use crate::host::output::Output;
 use crate::traces::Traces;
@@ -99,7 +99,7 @@ pub struct Needs {
     /// What else the node does with others, for its tree of actors.
     pub services: Vec<Service>,
     /// Answers people and programs, and tells them what is found.
-    pub edge: [Service; 5],
+    pub edge: [Service; EDGE.len()],
     /// How often what detection remembers of entities is taken and sent on.
     pub checkpoint_every: Duration,
     /// How much processor time this process has used.

@@ -17,28 +17,29 @@ mod experience;
 mod kept;
 mod known;
 pub mod message;
+mod outside;
 mod people;
 mod plan;
 mod proposals;
 
+pub use outside::Outside;
+
 use crate::datapath::ClusterView;
-use crate::host::documents::Documents;
-use crate::host::performing;
 use actors::ports::Clock;
-use actors::service::Service;
+use actors::service::{Service, state};
 use cluster::member::View;
 use cluster::replication::{Record, Replication};
 use config::Config;
+use futures_util::FutureExt as _;
 use known::Known;
 use message::Ask;
 use regions::control_log::{ControlLog, Hash, STOPPED};
 use response::actions::Site;
 use response::safety::Entry;
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::PathBuf;
+use std::panic::AssertUnwindSafe;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use store::Store;
 use threat::entity::hash_bytes;
 use threat::{Text, lock};
 use tokio::sync::broadcast;
@@ -70,10 +71,8 @@ pub struct Needs {
     pub threats: Arc<Replication>,
     /// Tells what changes of it.
     pub changed: Changed,
-    /// Where playbooks are kept.
-    pub store: Arc<Store>,
-    /// The node's folder.
-    pub data: PathBuf,
+    /// Files and actuators.
+    pub outside: Arc<dyn Outside>,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
@@ -107,23 +106,18 @@ impl Responses {
         Arc::new(Self { needs, known, config, found, spending: tokio::sync::Mutex::default() })
     }
 
-    /// Runs playbooks for as long as the node runs.
-    pub fn service(self: &Arc<Self>) -> Service {
-        let all = Arc::clone(self);
-        Service::new("responses", move |_| {
-            let all = Arc::clone(&all);
-            Box::pin(async move {
-                tokio::select! {
-                    () = Arc::clone(&all).run() => {}
-                    () = Arc::clone(&all).watch() => {}
-                }
-                // Both go on until the node ends.
-                std::future::pending().await
-            })
-        })
+    /// Its actors: one performs runs, one begins playbooks for findings by itself.
+    pub fn services(self: &Arc<Self>) -> [Service; 2] {
+        let [performing, shown, watching] = [self; 3].map(Arc::clone);
+        let runs =
+            Service::new("responses", move |_| Box::pin(Arc::clone(&performing).run().map(Ok)));
+        let selector =
+            Service::new("selector", move |_| Box::pin(Arc::clone(&watching).watch().map(Ok)));
+        [runs.showing(state(move || shown.own_runs())), selector]
     }
 
-    /// Has a task for each run that is this node's.
+    /// Has a task for each run that is this node's. One that fails begins anew from what is agreed
+    /// on, and no other is touched.
     async fn run(self: Arc<Self>) {
         let (mut tasks, mut driven) = (JoinSet::new(), BTreeSet::new());
         let mut looked = None;
@@ -133,37 +127,31 @@ impl Responses {
                 self.find_protected().await;
                 looked = Some(now);
             }
-            for id in self.open_runs() {
-                if self.owns(&id) && driven.insert(id.clone()) {
-                    let all = Arc::clone(&self);
-                    tasks.spawn(async move {
-                        all.drive(&id).await;
-                        id
-                    });
-                }
+            for id in self.own_runs().into_iter().filter(|id| driven.insert(id.clone())) {
+                let all = Arc::clone(&self);
+                tasks.spawn(async move {
+                    if AssertUnwindSafe(all.drive(&id)).catch_unwind().await.is_err() {
+                        tracing::error!("run {id} stopped here, and is taken up again");
+                        sleep(AGAIN).await;
+                    }
+                    id
+                });
             }
             tokio::select! {
                 () = sleep(LOOK_EVERY) => {}
-                Some(ended) = tasks.join_next() => match ended {
-                    Ok(id) => drop(driven.remove(&id)),
-                    // Nobody knows which one it was: all begin anew from what is agreed on.
-                    Err(error) => {
-                        tracing::error!("a run of a playbook stopped here: {error}");
-                        tasks.shutdown().await;
-                        driven.clear();
-                        sleep(AGAIN).await;
-                    }
-                },
+                Some(Ok(id)) = tasks.join_next() => drop(driven.remove(&id)),
             }
         }
     }
 
-    fn open_runs(&self) -> Vec<Text> {
+    /// The runs that have not ended and that this node performs.
+    fn own_runs(&self) -> Vec<Text> {
         let look = |log: &ControlLog| {
             let all = log.runs().all().iter().filter(|(_, run)| run.ended.is_none());
             all.map(|(id, _)| id.clone()).collect()
         };
-        self.needs.view.read(look).unwrap_or_default()
+        let open: Vec<Text> = self.needs.view.read(look).unwrap_or_default();
+        open.into_iter().filter(|id| self.owns(id)).collect()
     }
 
     /// Whether this node performs a run, or begins those of a finding.
@@ -183,9 +171,7 @@ impl Responses {
         {
             return Some(Arc::clone(config));
         }
-        let name = blake3::Hash::from(hash).to_string();
-        let text = Documents::open(&self.needs.data).text(config::NAME, &name);
-        let read = Arc::new(Config::read(&text?).ok()?);
+        let read = Arc::new(Config::read(&self.needs.outside.config(hash)?).ok()?);
         *config = Some((hash, Arc::clone(&read)));
         Some(read)
     }
@@ -210,8 +196,8 @@ impl Responses {
     async fn find_protected(&self) {
         let Some(site) = self.site() else { return };
         let names: Vec<String> = site.policy().names().map(ToOwned::to_owned).collect();
-        let found = tokio::task::spawn_blocking(move || performing::addresses(&names)).await;
-        *lock(&self.found) = found.unwrap_or_default().into_iter().map(Entry::from).collect();
+        let found = self.needs.outside.addresses(names).await;
+        *lock(&self.found) = found.into_iter().map(Entry::from).collect();
     }
 
     /// Whether people have stopped all responses.

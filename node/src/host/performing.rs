@@ -1,14 +1,21 @@
 //! Performs the requests of responses: runs programs, logs on to machines, asks servers.
 
+use super::documents::Documents;
 use super::outgoing::agent;
+use crate::responding::{Outside, config};
 use crate::sinks::address::Allowed;
+use cluster::BoxFuture;
+use regions::control_log::Hash;
 use response::actions::{Reply, Request};
 use std::io::{ErrorKind, Read, Write as _};
 use std::net::{IpAddr, ToSocketAddrs as _};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
-use std::sync::mpsc;
+use std::sync::{Arc, mpsc};
 use std::thread;
 use std::time::{Duration, Instant};
+use store::Store;
+use tokio::task::spawn_blocking;
 use ureq::http;
 
 /// Time for a program to end.
@@ -23,10 +30,37 @@ const LOOK_EVERY: Duration = Duration::from_millis(5);
 /// Bytes of an answer that are read: a table of some ten thousand blocked addresses.
 const BYTES: u64 = 8 << 20;
 
-/// The addresses of hosts, as far as they can be found.
-pub fn addresses(names: &[String]) -> Vec<IpAddr> {
-    let found = names.iter().filter_map(|name| (name.as_str(), 0).to_socket_addrs().ok());
-    found.flatten().map(|address| address.ip()).collect()
+/// The machine of a node.
+pub struct Machine {
+    /// Where playbooks are kept.
+    pub store: Arc<Store>,
+    /// The node's folder.
+    pub data: PathBuf,
+}
+
+impl Outside for Machine {
+    fn config(&self, hash: Hash) -> Option<Vec<u8>> {
+        Documents::open(&self.data).text(config::NAME, &blake3::Hash::from(hash).to_string())
+    }
+
+    fn playbook(&self, hash: Hash) -> BoxFuture<'_, Option<Vec<u8>>> {
+        let store = Arc::clone(&self.store);
+        let read = spawn_blocking(move || store.view().ok()?.blob(hash).ok()?);
+        Box::pin(async { read.await.ok()? })
+    }
+
+    fn perform(&self, request: Request) -> BoxFuture<'_, Reply> {
+        let performed = spawn_blocking(move || perform(&request));
+        Box::pin(async { performed.await.unwrap_or_else(|error| Reply::Lost(error.to_string())) })
+    }
+
+    fn addresses(&self, names: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
+        let found = spawn_blocking(move || {
+            let found = names.iter().filter_map(|name| (name.as_str(), 0).to_socket_addrs().ok());
+            found.flatten().map(|address| address.ip()).collect()
+        });
+        Box::pin(async { found.await.unwrap_or_default() })
+    }
 }
 
 /// Performs a request, and waits for what comes of it.

@@ -4,7 +4,7 @@ use super::agreed::Agreed;
 use super::config::NodeConfig;
 use super::view::cluster_view;
 use super::{Error, Running, services};
-use crate::assembly::Parts;
+use crate::assembly::{EDGE, Parts};
 use crate::datapath::message::Durability;
 use crate::datapath::{self, Needs};
 use crate::feeding::Followed;
@@ -12,6 +12,7 @@ use crate::health::Health;
 use crate::host::SystemClock;
 use crate::host::documents::Documents;
 use crate::host::output::{Output, checkpoint_name};
+use crate::host::performing::Machine;
 use crate::host::usage;
 use crate::nats::Nats;
 use crate::operations::Cluster;
@@ -138,13 +139,14 @@ fn edge(
     running: &Running,
     sinks: &Arc<Sinks>,
     responses: &Arc<Responses>,
-) -> [Service; 5] {
+) -> [Service; EDGE.len()] {
     let here = vec![running.member.me().address.clone()];
     let cluster = Cluster::of(Arc::clone(&running.fabric), here);
     let nats = Nats { cluster: cluster.clone(), streams: config.nats.clone() };
     let syslog = Syslog { cluster, listeners: config.syslog.clone() };
     let (api, syslog, nats) = (running.api.service(), syslog.service(), nats.service());
-    [api, sinks.service(), syslog, nats, responses.service()]
+    let [runs, selector] = responses.services();
+    [api, sinks.service(), syslog, nats, runs, selector]
 }
 
 fn health(config: &NodeConfig, running: &Running) -> Health {
@@ -185,8 +187,10 @@ fn responses(
         cluster: Arc::clone(view),
         threats: Arc::clone(running.member.replication()),
         changed: running.changed.clone(),
-        store: Arc::clone(&running.events),
-        data: config.data.clone(),
+        outside: Arc::new(Machine {
+            store: Arc::clone(&running.events),
+            data: config.data.clone(),
+        }),
         clock: Arc::clone(clock),
     })
 }

@@ -2,8 +2,7 @@
 
 use super::Responses;
 use super::driving::Done;
-use crate::host::performing;
-use response::actions::{Effect, Errand, Manner, Reply, Request, Site, Step};
+use response::actions::{Effect, Errand, Manner, Reply, Site, Step};
 use response::order::{Key, Order};
 use response::run::{Input, Undo};
 use response::safety::Budget;
@@ -80,7 +79,7 @@ impl Responses {
                     refused = true;
                     reply = Some(Reply::Unsent("all responses are stopped".into()));
                 }
-                Step::Ask(request) => reply = Some(performed(request).await),
+                Step::Ask(request) => reply = Some(self.needs.outside.perform(request).await),
                 end => return end,
             }
         }
@@ -90,9 +89,4 @@ impl Responses {
 /// Whoever was at it before may be gone.
 const fn manner(begun: bool) -> Manner {
     if begun { Manner::Again } else { Manner::First }
-}
-
-async fn performed(request: Request) -> Reply {
-    let performed = tokio::task::spawn_blocking(move || performing::perform(&request)).await;
-    performed.unwrap_or_else(|error| Reply::Lost(error.to_string()))
 }

@@ -48,9 +48,7 @@ impl Responses {
         if let Some(known) = lock(&self.known.0).get(&hash) {
             return Some(Arc::clone(known));
         }
-        let store = Arc::clone(&self.needs.store);
-        let read = tokio::task::spawn_blocking(move || store.view().ok()?.blob(hash).ok()?);
-        let bytes = read.await.ok()??;
+        let bytes = self.needs.outside.playbook(hash).await?;
         let read: Playbook = serde_json::from_slice(&bytes).ok()?;
         let read = Arc::new(read);
         lock(&self.known.0).insert(hash, Arc::clone(&read));

@@ -6,6 +6,7 @@ pub(crate) mod models;
 use super::*;
 use crate::host::SystemClock;
 use crate::host::documents::{Documents, RULES, folder, pack};
+use crate::host::performing::Machine;
 use crate::membership::cluster_view;
 use crate::responding::{self, Responses};
 use crate::rules::Rules;
@@ -177,8 +178,7 @@ fn responses(member: &Member, store: &Arc<Store>, path: &Path) -> Arc<Responses>
         cluster: Arc::new(cluster_view(member)),
         threats: Arc::clone(member.replication()),
         changed: responding::Changed::new(1),
-        store: Arc::clone(store),
-        data: path.to_owned(),
+        outside: Arc::new(Machine { store: Arc::clone(store), data: path.to_owned() }),
         clock: Arc::new(SystemClock::start()),
     })
 }
