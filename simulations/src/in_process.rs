@@ -12,6 +12,7 @@
 //! sending it again, and it cannot pause a host nor let its clock drift, which experiments need.
 
 mod actors;
+mod actuators;
 mod bad_disks;
 mod clients;
 mod damaged;
@@ -22,6 +23,7 @@ mod host;
 mod net;
 mod panics;
 mod part;
+mod responder;
 mod seen;
 mod setting_up;
 mod strangers;

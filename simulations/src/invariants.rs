@@ -2,6 +2,7 @@
 //! and a checker that reads a [`Journal`]. To add one: a file in `invariants/` and its line in
 //! [`CATALOGUE`].
 
+mod acts_once;
 mod bad_models_go;
 mod bundles_in_use;
 mod certificates_change;
@@ -24,19 +25,21 @@ mod one_owner;
 mod promises_kept;
 mod queues_bounded;
 mod registry_linearizable;
+mod runs_end;
 mod serves_again;
 mod shedding_counted;
 mod sound;
 mod strangers_stay_out;
 mod tree_whole;
 mod two_of_three;
+mod undone_as_asked;
 mod words_kept;
 
 use crate::experiment::{Invariants, World};
-use crate::journal::{Entry, Journal, What};
+use crate::journal::{Entry, Journal, Responded, What};
 use crate::plan::{Micros, Plan};
 use serde::Serialize;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 /// An invariant.
@@ -102,6 +105,30 @@ impl Finding {
 impl Case<'_> {
     fn entries(&self) -> impl Iterator<Item = (usize, &Entry)> {
         self.journal.entries.iter().enumerate()
+    }
+
+    /// Looks at what happened to each run of a playbook, in order: `wrong` says what is wrong with
+    /// that, and is told when the last of it happened.
+    fn each_run(&self, wrong: impl Fn(&[Responded], Micros) -> Option<&'static str>) -> Finding {
+        let mut runs: BTreeMap<u64, (Vec<Responded>, Vec<usize>, Micros)> = BTreeMap::new();
+        for (place, entry) in self.entries() {
+            if let What::Response(run, what) = entry.what {
+                let (story, evidence, last) = runs.entry(run).or_default();
+                story.push(what);
+                evidence.push(place);
+                *last = entry.at;
+            }
+        }
+        let broken = runs.iter().find_map(|(run, (story, evidence, last))| {
+            let what = format!("run {run} {}", wrong(story, *last)?);
+            Some(Finding::broken(*last, what, evidence.clone()))
+        });
+        broken.unwrap_or(Finding::Held(runs.len() as u64))
+    }
+
+    /// Whether the bound has passed at the end, since a time and since all was mended.
+    fn is_overdue(&self, since: Micros) -> bool {
+        self.healed().is_some_and(|healed| since.max(healed) + self.bound <= self.plan.end())
     }
 
     /// When the liveness phase began.
@@ -185,12 +212,15 @@ catalogue![
     damage_set_aside,
     strangers_stay_out,
     certificates_change,
+    acts_once,
+    runs_end,
+    undone_as_asked,
     sound,
     serves_again,
 ];
 
 /// What should happen in some run, or the runs say nothing of it.
-pub const SOMETIMES: [(&str, &str); 16] = [
+pub const SOMETIMES: [(&str, &str); 18] = [
     ("leader-changed", "another node began to lead"),
     ("split-vote", "an election ended without a leader"),
     ("stale-owner-refused", "an effect of a former owner was refused"),
@@ -207,6 +237,8 @@ pub const SOMETIMES: [(&str, &str); 16] = [
     ("supervisor-escalated", "a supervisor gave up and its own one mended it"),
     ("disk-error-ended-node", "a disk failed and its node ended"),
     ("rules-decided", "the rules decided alone"),
+    ("outcome-unknown", "a person was asked whether an order was carried out"),
+    ("run-taken-over", "two nodes acted for one run of a playbook"),
 ];
 
 /// Invariants of which real processes show enough, seen from outside.
@@ -216,14 +248,14 @@ const FROM_OUTSIDE: &[&str] =
 /// Invariants that are about what lies on disks: of processes, and of nodes in one process.
 const OF_DISKS: &[&str] = &["E4", "R4"];
 
-/// Invariants of what the virtual world has nothing of: doors, bytes of logs, models.
-const OF_REAL_PARTS: &[&str] = &["R7", "M3", "A1", "A2"];
+/// Invariants of what the virtual world has nothing of: doors, bytes of logs, models, playbooks.
+const OF_REAL_PARTS: &[&str] = &["R7", "M3", "A1", "A2", "P1", "P2", "P3"];
 
 /// Invariants of nodes in one process. What bundles a cluster agrees on says nothing of the models
 /// there: all nodes have the same from their start.
 const OF_NODES: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
-    "O1", "O2", "M3", "A1", "A2", "X1", "X2",
+    "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2",
 ];
 
 /// Goals that nodes in one process can reach.
@@ -235,7 +267,12 @@ const GOALS_OF_NODES: &[&str] = &[
     "snapshot-installed",
     "disk-error-ended-node",
     "rules-decided",
+    "outcome-unknown",
+    "run-taken-over",
 ];
+
+/// Goals of playbooks, which the virtual world has none of.
+const GOALS_OF_RESPONSES: &[&str] = &["outcome-unknown", "run-taken-over"];
 
 /// Goals that are seen from outside.
 const GOALS_FROM_OUTSIDE: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
@@ -254,7 +291,8 @@ pub fn is_seen(goal: &str, world: World) -> bool {
     match world {
         World::Processes => GOALS_FROM_OUTSIDE.contains(&goal),
         World::InProcess => GOALS_OF_NODES.contains(&goal),
-        World::Virtual | World::All => true,
+        World::Virtual => !GOALS_OF_RESPONSES.contains(&goal),
+        World::All => true,
     }
 }
 
@@ -286,7 +324,7 @@ mod tests {
             assert!(list.iter().all(|id| all.contains(id)), "{list:?}");
         }
         let goals: BTreeSet<&str> = SOMETIMES.iter().map(|(id, _)| *id).collect();
-        for list in [GOALS_OF_NODES, GOALS_FROM_OUTSIDE] {
+        for list in [GOALS_OF_NODES, GOALS_OF_RESPONSES, GOALS_FROM_OUTSIDE] {
             assert!(list.iter().all(|id| goals.contains(id)), "{list:?}");
         }
     }

@@ -2,8 +2,10 @@
 //! says of itself. Entries are the same in every world, and name nodes and clients by their place.
 
 mod judged;
+mod responded;
 
 pub use judged::{Judged, Source, Truth};
+pub use responded::{Deed, Responded};
 
 use crate::plan::Micros;
 use regions::clock::Stamp;
@@ -328,6 +330,8 @@ pub enum What {
         /// How many of the events between are of the workload.
         events: u64,
     },
+    /// Something happened to the run of a playbook, by its number.
+    Response(u64, Responded),
     /// Why the run says nothing, where that is known while it runs.
     Doubt(String),
     /// One of the things that should happen in some run did.

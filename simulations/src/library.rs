@@ -25,6 +25,7 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("reference-load", include_str!("../experiments/reference-load.toml")),
     ("region-loss-during-rollout", include_str!("../experiments/region-loss-during-rollout.toml")),
     ("removed-node-returns", include_str!("../experiments/removed-node-returns.toml")),
+    ("responses", include_str!("../experiments/responses.toml")),
     ("rolling-upgrade", include_str!("../experiments/rolling-upgrade.toml")),
     ("slow-disk", include_str!("../experiments/slow-disk.toml")),
     ("small-machines", include_str!("../experiments/small-machines.toml")),

@@ -277,6 +277,11 @@ pub struct Plan {
 }
 
 impl Plan {
+    /// Whether clients do work of this kind.
+    pub fn has(&self, kind: WorkloadKind) -> bool {
+        self.workloads.iter().any(|work| work.kind == kind)
+    }
+
     /// The workload of a client, by the places of both.
     pub fn workload_of(&self, client: usize) -> Option<usize> {
         let mut before = 0;

@@ -1,6 +1,6 @@
 //! One run of a plan: what happened, and what that says.
 
-use crate::experiment::{Bounds, Experiment, Mode, World as Place};
+use crate::experiment::{Bounds, Experiment, Mode, WorkloadKind, World as Place};
 use crate::in_process;
 use crate::invariants::{self, Finding};
 use crate::journal::{Done, Journal, Operation, What};
@@ -149,6 +149,9 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
 /// Why the run says nothing.
 fn doubts(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut doubts = Vec::new();
+    if plan.has(WorkloadKind::Responses) && plan.world != Place::InProcess {
+        doubts.push("responses are run in the world in-process alone".to_owned());
+    }
     let mut begun = BTreeSet::new();
     let mut first = plan.duration;
     for entry in &journal.entries {

@@ -50,6 +50,7 @@ const LAYERS: &[(&str, &[&str])] = &[
             "detection",
             "learning",
             "regions",
+            "response",
             "store",
             "actors",
             "cluster",

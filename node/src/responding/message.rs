@@ -93,6 +93,8 @@ pub struct Brief {
     pub status: String,
     /// What it waits for, or how it ended.
     pub says: String,
+    /// It was stopped, and not all could be undone.
+    pub stays: bool,
 }
 
 /// A run with all that is known of it.

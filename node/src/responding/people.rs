@@ -202,11 +202,13 @@ impl Responses {
     fn brief(&self, id: &Text, kept: &Kept) -> Brief {
         let about = &kept.about;
         let waits = self.questions(kept).first().map(|question| self.asked(question).says);
+        let stays =
+            matches!(kept.run.outcome(), Some(Outcome::Stopped { left, .. }) if !left.is_empty());
         let (status, says) = match (kept.run.outcome(), waits) {
             (Some(Outcome::Succeeded), _) => ("succeeded", String::new()),
             (Some(Outcome::Failed { reason }), _) => ("failed", reason.clone()),
-            (Some(Outcome::Stopped { by, left }), _) => {
-                let stays = if left.is_empty() { "" } else { ", and not all could be undone" };
+            (Some(Outcome::Stopped { by, .. }), _) => {
+                let stays = if stays { ", and not all could be undone" } else { "" };
                 ("stopped", format!("by {by}{stays}"))
             }
             (None, Some(asked)) => ("waiting", asked),
@@ -222,6 +224,7 @@ impl Responses {
             begun: time(about.begun),
             status: status.into(),
             says,
+            stays,
         }
     }
 

@@ -14,6 +14,8 @@ pub enum WorkloadKind {
     Control,
     /// Analysts who handle threats at nodes all over the cluster.
     Threats,
+    /// People who run playbooks, approve or reject them, and undo some.
+    Responses,
 }
 
 /// One kind of work.
@@ -103,7 +105,7 @@ impl Workload {
         let total: f64 = match self.kind {
             WorkloadKind::Ingest => benign + known_bad + unusual,
             WorkloadKind::Control => read + write + cas,
-            WorkloadKind::Threats => 1.0,
+            WorkloadKind::Threats | WorkloadKind::Responses => 1.0,
         };
         if total <= 0.0 {
             return Err(Error::of(format!("{field}.mix"), "all shares of it are 0"));

@@ -3,6 +3,7 @@
 //! place and the operation's number.
 
 use super::host::Clients;
+use super::responder::Responder;
 use super::seen::{Seen, seen};
 use crate::agreed::KEY;
 use crate::experiment::WorkloadKind;
@@ -95,14 +96,22 @@ impl Client {
             due += Duration::from_micros((planned.every * 100 / burst).max(MILLI));
             let only = planned.only.as_ref();
             if only.is_none_or(|only| only.contains(&(self.of, number))) {
-                if planned.kind == WorkloadKind::Ingest {
-                    self.ingest(number, &mut log).await;
-                } else {
-                    self.operate(number).await;
+                match planned.kind {
+                    WorkloadKind::Ingest => self.ingest(number, &mut log).await,
+                    WorkloadKind::Responses => self.respond(number),
+                    WorkloadKind::Control | WorkloadKind::Threats => self.operate(number).await,
                 }
             }
             // One after the other: what was due meanwhile is left out.
             due = due.max(Instant::now());
+        }
+    }
+
+    /// Runs begin while things break; the time after that is for them to end.
+    fn respond(&self, number: u32) {
+        if seen(&self.around.seen).now() < self.around.plan.duration {
+            let run = (self.client as u64) << 32 | u64::from(number);
+            tokio::spawn(Responder::new(Arc::clone(&self.around), run).see_through());
         }
     }
 

@@ -2,9 +2,11 @@
 //! simulated disk. It judges what clients send, and each verdict is seen.
 
 use super::actors::Planted;
+use super::actuators::{Actuators, Desk};
 use super::host::Common;
 use super::part::Told;
 use super::seen::{Seen, seen};
+use crate::experiment::WorkloadKind;
 use crate::ingest::{LINE, RULE, about, client_of};
 use crate::journal::{Judged, Source, What};
 use crate::plan::Micros;
@@ -24,6 +26,7 @@ use detection::rules::RuleSet;
 use node::assembly::{EDGE, Parts};
 use node::datapath::{ClusterView, DataPath, Needs};
 use node::membership::{cluster_view, services};
+use node::responding::{self, Responses};
 use node::traces::Traces;
 use node::{recorder, run};
 use std::collections::BTreeMap;
@@ -38,6 +41,7 @@ use threat::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource};
 pub struct Detecting {
     pub at: usize,
     pub data: Arc<DataPath>,
+    pub desk: Arc<Desk>,
     pub store: Arc<Store>,
     pub rules: Arc<RuleSet>,
     pub models: Option<Arc<Bundle>>,
@@ -67,6 +71,7 @@ impl Detecting {
         Ok(Self {
             at,
             data,
+            desk: Arc::default(),
             store: Arc::new(Store::with_backend(disk.backend())?),
             rules: Arc::clone(&common.rules),
             models: common.models.clone(),
@@ -77,11 +82,30 @@ impl Detecting {
         })
     }
 
+    /// Of all that speaks to the outside, this world has responses.
+    fn edge(&self, member: &Member, clock: Arc<Virtual>) -> [Service; EDGE.len()] {
+        let mut edge = EDGE.map(idle);
+        if seen(&self.seen).plan.has(WorkloadKind::Responses) {
+            let responses = Responses::new(responding::Needs {
+                view: member.view(),
+                cluster: Arc::new(cluster_view(member)),
+                threats: Arc::clone(member.replication()),
+                changed: responding::Changed::new(1),
+                outside: Arc::new(Actuators { at: self.at, seen: Arc::clone(&self.seen) }),
+                clock,
+            });
+            let [.., runs, selector] = &mut edge;
+            [*runs, *selector] = self.desk.0.get_or_init(|| responses).services();
+        }
+        edge
+    }
+
     /// Judges until the process ends, which it has to when this gives up.
     pub async fn run(self, member: &Member, fabric: Arc<Fabric>, told: Arc<Told>) {
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(member));
         let sources = SourceNames::default();
-        let clock = Arc::new(Virtual { steady: TokioClock::start(), wall: self.wall });
+        let clock = Arc::new(Virtual { steady: TokioClock::start(), wall: Arc::clone(&self.wall) });
+        let edge = self.edge(member, Arc::clone(&clock));
         let watch = Watcher {
             at: self.at,
             seen: Arc::clone(&self.seen),
@@ -120,7 +144,7 @@ impl Detecting {
                 traces: Traces::default(),
                 // Nobody rolls out models here, or asks for actors.
                 services: services(member, &Arc::default(), &Arc::default(), nobody()),
-                edge: EDGE.map(idle),
+                edge,
                 checkpoint_every: self.checkpoint_every,
                 processor_time: || Duration::ZERO,
             };

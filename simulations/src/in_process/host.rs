@@ -2,6 +2,7 @@
 //! process ends, the runtime is dropped with all that ran on it, and the disks keep what they keep.
 
 use super::actors::Planted;
+use super::actuators::Desk;
 use super::detection::Detecting;
 use super::disks::Disks;
 use super::net::{Shared, TICK};
@@ -76,7 +77,7 @@ pub struct Common {
 impl Common {
     /// Whether events are sent, so that nodes have to judge.
     pub fn ingests(&self) -> bool {
-        self.plan.workloads.iter().any(|work| work.kind == WorkloadKind::Ingest)
+        self.plan.has(WorkloadKind::Ingest)
     }
 }
 
@@ -162,7 +163,7 @@ impl Host {
             Timestamp::from_micros(now)
         });
         let data = Arc::new(DataPath::default());
-        let detecting = common.ingests().then(|| {
+        let detecting = (common.ingests() || plan.has(WorkloadKind::Responses)).then(|| {
             let whose = (at, Arc::clone(&data), Arc::clone(&self.planted));
             Detecting::open(whose, events, common, Arc::clone(&wall))
         });
@@ -190,7 +191,8 @@ impl Host {
             profile: profile(plan),
             seeds,
             data,
-            models: Arc::new(Silent),
+            models: detecting.as_ref().map(|it| Arc::clone(&it.desk)).unwrap_or_default()
+                as Arc<Desk>,
             actors: Arc::new(Silent),
             nonce: seed,
             clock: Arc::new(TokioClock::start()) as Arc<dyn Clock>,

@@ -1,6 +1,7 @@
 //! What is seen of the nodes, for the journal: what they apply as they do it, and a look at each
 //! from time to time.
 
+use super::actuators::Effects;
 use super::net::Shared;
 use crate::agreed::Agreed;
 use crate::journal::{Journal, What};
@@ -16,6 +17,7 @@ use threat::lock;
 
 /// The journal, and what it takes to write it.
 pub struct Seen {
+    pub effects: Effects,
     pub plan: Arc<Plan>,
     net: Shared,
     /// When the run proper began: what comes before is noted at its first moment.
@@ -38,6 +40,7 @@ pub fn seen(all: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
 impl Seen {
     pub fn new(plan: Arc<Plan>, net: Shared) -> Self {
         Self {
+            effects: Effects::default(),
             ids: vec![None; plan.nodes.len()],
             plan,
             net,

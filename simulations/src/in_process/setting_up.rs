@@ -2,7 +2,8 @@
 //! for ids and are taken in.
 
 use super::seen::seen;
-use super::{Due, InProcess};
+use super::{Due, InProcess, actuators};
+use crate::experiment::WorkloadKind;
 use crate::journal::Truth;
 use crate::plan::{MILLI, Micros, SECOND};
 use crate::world::{START, record};
@@ -35,6 +36,13 @@ impl InProcess {
         }
         self.wait("all take part", |world| world.is_whole())?;
         self.bundles()?;
+        if self.common.plan.has(WorkloadKind::Responses) {
+            for command in actuators::commands() {
+                self.order(command);
+                let agreed = self.now + SECOND;
+                self.wait("a playbook is known", |world| world.now >= agreed)?;
+            }
+        }
         let known = self.threats();
         let settled = self.now + SECOND;
         self.wait("threats are told", |world| world.now >= settled)?;

@@ -2,7 +2,7 @@
 
 use super::{Case, Finding, Invariant};
 use crate::experiment::Experiment;
-use crate::journal::{Done, Journal, Judged, Operation, Source, Truth, What};
+use crate::journal::{Done, Journal, Judged, Operation, Responded, Source, Truth, What};
 use crate::plan::{MILLI, Micros, Plan, expand};
 
 /// A journal of three nodes in one region, for 75 seconds.
@@ -49,6 +49,17 @@ impl Bench {
         let bound = invariant.bound.unwrap_or_default().as_micros() as Micros;
         (invariant.check)(&Case { plan: &self.plan, journal: &self.journal, bound })
     }
+}
+
+/// Whether an invariant holds of a run of a playbook that had all the time it needs.
+pub fn holds_of(invariant: &Invariant, story: &[Responded]) -> bool {
+    let mut bench = Bench::default();
+    bench.plan.heal *= 10;
+    bench.note(None, What::Heals { core: vec![0, 1, 2] });
+    for what in story {
+        bench.note(0, What::Response(1, *what));
+    }
+    bench.check(invariant).held()
 }
 
 /// A verdict on an event of source 1, about which there is nothing to say.

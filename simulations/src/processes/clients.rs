@@ -100,6 +100,7 @@ impl Client {
                 asks(said.clone());
                 self.control(&ask, &said).await
             }
+            WorkloadKind::Responses => return,
             WorkloadKind::Threats => {
                 let drawn = self.plan.draw(WHAT, self.number as u64, number.into());
                 let Some(id) = self.threat(drawn) else { return };

@@ -128,6 +128,7 @@ impl World<'_> {
                 let ask = NodeRequest::Propose(Rc::new(request(client, number, command)));
                 Some((ask, journal::Operation::Activate))
             }
+            WorkloadKind::Responses => None,
             WorkloadKind::Threats => {
                 let id = *self.known.get(key as usize % self.known.len().max(1))?;
                 let said = said(drawn);

@@ -1,0 +1,128 @@
+//! What responses act with in this world: a firewall and a desk for tickets, which lose some
+//! requests and some replies, and write down each effect. Every node has the one playbook.
+
+use super::seen::{Seen, seen};
+use crate::journal::{Deed, Responded, What};
+use crate::plan::MILLI;
+use cluster::BoxFuture;
+use cluster::fabric::{Answer, Caller};
+use node::responding::{Outside, Responses, config};
+use node::rollout::message::{ModelRequest, ModelResponse, decode, encode};
+use regions::control_log::{Command, Hash};
+use response::actions::{Reply, Request};
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, OnceLock};
+use std::time::Duration;
+
+/// The name of the playbook.
+pub const PLAYBOOK: &str = "block and report";
+
+/// Experiments do in a minute what a site does in a day.
+const CONFIG: &str = "[site.safety]\neffects_per_hour = 10000\neffects_per_playbook = 10000\n";
+
+/// Purpose of a drawn number.
+const FATE: u64 = 130;
+
+/// One in so many requests is lost, and as many replies.
+const LOST: u64 = 10;
+
+/// Microseconds that a reply takes at most: long enough for nodes to be lost meanwhile.
+const SLOWEST: u64 = 800 * MILLI;
+
+/// What makes configuration and playbook known, in this order.
+pub fn commands() -> [Command; 3] {
+    let (name, hash) = (config::NAME.into(), [9; 32]);
+    [
+        Command::PutDocument { name, expected: None, hash: Some(hash), by: "clients".into() },
+        Command::PublishPlaybook { name: PLAYBOOK.into(), version: 1, hash },
+        Command::ActivatePlaybook { name: PLAYBOOK.into(), version: 1 },
+    ]
+}
+
+/// What the actuators have.
+#[derive(Debug, Default)]
+pub struct Effects {
+    /// By run.
+    pub there: BTreeSet<(u64, Deed)>,
+    /// The node that asked last for each run.
+    asked_by: BTreeMap<u64, usize>,
+}
+
+/// The actuators, as one node reaches them.
+pub struct Actuators {
+    pub at: usize,
+    pub seen: Arc<Mutex<Seen>>,
+}
+
+impl Actuators {
+    /// Takes a request; the reply, and microseconds until it is there.
+    fn take(&self, request: &Request) -> Option<(Reply, u64)> {
+        let Request::Http { method, url, .. } = request else { return None };
+        let (path, run) = url.rsplit_once('/')?;
+        let run: u64 = run.parse().ok()?;
+        let deed = if path.ends_with("blocks") { Deed::Block } else { Deed::Ticket };
+        let mut seen = seen(&self.seen);
+        if seen.effects.asked_by.insert(run, self.at).is_some_and(|before| before != self.at) {
+            seen.note(self.at, What::Sometimes("run-taken-over"));
+        }
+        let drawn = seen.plan.draw(FATE, run, seen.now());
+        let (fate, there) = (drawn % LOST, &mut seen.effects.there);
+        let what = match &**method {
+            _ if fate == 0 => None,
+            "DELETE" => there.remove(&(run, deed)).then_some(Responded::Undid(deed)),
+            _ => {
+                (there.insert((run, deed)) || deed == Deed::Ticket).then_some(Responded::Did(deed))
+            }
+        };
+        if let Some(what) = what {
+            seen.note(self.at, What::Response(run, what));
+        }
+        let reply = match fate {
+            0 | 1 => Reply::Lost("no answer".into()),
+            _ => Reply::Answer { status: 200, body: String::new() },
+        };
+        Some((reply, drawn / LOST % SLOWEST))
+    }
+}
+
+impl Outside for Actuators {
+    fn config(&self, _: Hash) -> Option<Vec<u8>> {
+        Some(CONFIG.into())
+    }
+
+    fn playbook(&self, _: Hash) -> BoxFuture<'_, Option<Vec<u8>>> {
+        Box::pin(async { Some(include_bytes!("playbook.json").to_vec()) })
+    }
+
+    fn perform(&self, request: Request) -> BoxFuture<'_, Reply> {
+        let unknown = || (Reply::Unsent(format!("nobody takes {request}")), 0);
+        let (reply, micros) = self.take(&request).unwrap_or_else(unknown);
+        Box::pin(async move {
+            tokio::time::sleep(Duration::from_micros(micros)).await;
+            reply
+        })
+    }
+
+    fn addresses(&self, _: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
+        Box::pin(async { Vec::new() })
+    }
+}
+
+/// Answers about runs in the place of a node's rollout, which this world has none of.
+#[derive(Default)]
+pub struct Desk(pub OnceLock<Arc<Responses>>);
+
+impl Desk {
+    async fn said(&self, caller: &Caller, request: &[u8]) -> Option<Vec<u8>> {
+        let (ModelRequest::Responses, ask) = decode(request).ok()? else { return None };
+        let said = self.0.get()?.answer(caller, serde_json::from_slice(ask).ok()?).await;
+        encode(&ModelResponse::Responses, &serde_json::to_vec(&said).ok()?).ok()
+    }
+}
+
+impl Answer for Desk {
+    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+        Box::pin(async move { self.said(caller, &request).await.unwrap_or_default() })
+    }
+}
