@@ -189,6 +189,10 @@ fn people_are_asked_and_what_is_protected_stays_open() {
     site.run(&["respond", "approve", &run]);
     std::thread::sleep(std::time::Duration::from_secs(1));
     assert_eq!(site.blocks("198.51.100.7"), 0, "all responses are stopped");
+    // What was never sent is not waited for.
+    let held = begin("198.51.100.7", &[]);
+    site.run(&["respond", "undo", &held]);
+    assert_eq!(site.latest()["status"], "stopped");
     site.run(&["respond", "resume"]);
     until("it is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
     assert_eq!(site.blocks("198.51.100.8"), 0);

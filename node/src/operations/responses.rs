@@ -81,7 +81,13 @@ impl Cluster {
     ///
     /// # Errors
     /// [`Error::Declined`] when it is not asked any more, [`Error::NoAnswer`].
-    pub async fn answer_run(&self, run: &str, reply: Reply, by: &str) -> Result<(), Error> {
+    pub async fn answer_run(&self, run: &str, mut reply: Reply, by: &str) -> Result<(), Error> {
+        // An answer that is sent again must not be taken for one to the next question.
+        if reply.question.is_none()
+            && let [question] = &self.run_of(run).await?.questions[..]
+        {
+            reply.question = Some(question.key.clone());
+        }
         let (run, by) = (run.to_owned(), by.to_owned());
         self.about_responses(&Ask::Answer { run, reply, by }).await.map(drop)
     }

@@ -1,6 +1,7 @@
 //! What a run asks people, in words, and what their answers mean to it.
 
 use super::Responses;
+use super::kept::Kept;
 use super::message::{Asked, Reply, Word};
 use crate::report::words::time;
 use response::actions::tasks;
@@ -12,6 +13,15 @@ pub fn text(command: &Command) -> &str {
     match command {
         Command::Manual(line) => &line.command,
         other => other.kind(),
+    }
+}
+
+/// What names a question in an answer. Each attempt at an order is asked about under another name:
+/// else a late "again" for the first one would send an order that the second one has carried out.
+pub fn name(kept: &Kept, question: &Question) -> String {
+    match kept.begun.get(&question.key) {
+        Some(at) => format!("{}-{}", question.key, at.millis()),
+        None => question.key.to_string(),
     }
 }
 
@@ -45,7 +55,7 @@ pub fn answer(question: &Question, reply: &Reply) -> Result<Answer, String> {
 
 impl Responses {
     /// A question in words.
-    pub(super) fn asked(&self, question: &Question) -> Asked {
+    pub(super) fn asked(&self, kept: &Kept, question: &Question) -> Asked {
         let mut plan = Vec::new();
         let says = match &question.asked {
             run::Asked::Approval { plan: orders, people, agreed } => {
@@ -67,7 +77,7 @@ impl Responses {
         };
         let note = question.note.as_ref().map_or_else(String::new, |note| format!(" ({note})"));
         Asked {
-            key: question.key.to_string(),
+            key: name(kept, question),
             says: says + &note,
             plan,
             answers: fitting(question).to_vec(),

@@ -1,6 +1,7 @@
 //! Performs a run for as long as it is this node's: first the cluster agrees on how far it is, then
 //! what it asks for is done.
 
+use super::acting::Duty;
 use super::kept::{Error, Kept};
 use super::{AGAIN, LOOK_EVERY, Responses};
 use response::actions;
@@ -218,13 +219,18 @@ impl Responses {
         wanted: Wanted,
         under_way: &mut UnderWay,
     ) {
+        let duty = |undoes| Duty {
+            run: kept.run.id().into(),
+            playbook: kept.about.playbook.clone(),
+            undoes,
+        };
         for (order, begun) in wanted.orders {
             let (all, key) = (Arc::clone(self), (order.key.clone(), false));
-            let playbook = kept.about.playbook.clone();
+            let duty = duty(false);
             under_way.keys.insert(key.clone());
             under_way.tasks.spawn(async move {
                 let done = match begun {
-                    Ok(begun) => all.carry_out(&playbook, &order, begun).await,
+                    Ok(begun) => all.carry_out(&duty, &order, begun).await,
                     Err(reason) => Done::failed(&order.key, reason),
                 };
                 (key, done)
@@ -233,10 +239,10 @@ impl Responses {
         for (undo, begun) in wanted.undoing {
             let key = (undo.order.key.clone(), true);
             let (all, did) = (Arc::clone(self), kept.effects.get(&key.0).cloned());
-            let playbook = kept.about.playbook.clone();
+            let duty = duty(true);
             under_way.keys.insert(key.clone());
             under_way.tasks.spawn(async move {
-                let input = all.take_back(&playbook, &undo, did.unwrap_or_default(), begun).await;
+                let input = all.take_back(&duty, &undo, did.unwrap_or_default(), begun).await;
                 (key, Done { input, effects: Vec::new() })
             });
         }

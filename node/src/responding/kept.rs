@@ -7,7 +7,7 @@ use regions::control_log::{Command, ControlLog, Refusal, Reply};
 use response::actions::{Effect, Trace};
 use response::choice::Case;
 use response::order::Key;
-use response::run::{Run, Standing};
+use response::run::{Input, Run, Standing};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -73,6 +73,16 @@ impl Kept {
     pub fn new(about: About, run: Run) -> Self {
         let (begun, undoing, effects) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
         Self { format: FORMAT, about, run, begun, undoing, effects }
+    }
+
+    /// A run that is stopped need not wait for orders of which nothing was sent, nor undo them.
+    pub(super) fn drop_unsent(&mut self, now: Timestamp) {
+        let orders = self.run.orders().iter().filter(|given| given.is_under_way());
+        let keys = orders.map(|given| given.order.key.clone());
+        let unsent: Vec<Key> = keys.filter(|key| !self.begun.contains_key(key)).collect();
+        for key in unsent {
+            self.run.step(now, Input::Failed { key, reason: "it was never sent".into() });
+        }
     }
 
     /// Until when what it did lasts, if nobody undoes it.

@@ -40,34 +40,41 @@ impl Responses {
             Ask::Plan(begin) => self.plan(begin).await.map(Said::Plan),
             Ask::Begin(begin, by) => self.begin(begin, &name(by)).await.map(Said::Begun),
             Ask::Answer { run, reply, by } => {
-                self.reply(&run, &reply, &name(by)).await.map(|()| Said::Done)
+                let by = name(by);
+                self.tell(&run, |kept| self.answered(kept, &reply, &by)).await.map(|()| Said::Done)
             }
             Ask::Stop { run, by } => {
                 let input = Input::Stopped { by: name(by).as_str().into() };
-                self.tell(&run, &input).await.map(|()| Said::Done)
+                self.tell(&run, |_| Ok(input.clone())).await.map(|()| Said::Done)
             }
         };
         said.unwrap_or_else(Said::Failed)
     }
 
-    async fn reply(&self, id: &str, reply: &Reply, by: &str) -> Result<(), String> {
-        let (_, kept) = self.load(id).ok_or_else(|| unknown(id))?;
-        let questions = self.questions(&kept?);
+    /// What an answer means to a run as it is.
+    fn answered(&self, kept: &Kept, reply: &Reply, by: &str) -> Result<Input, String> {
+        let questions = self.questions(kept);
         let question = match &reply.question {
-            Some(key) => questions.iter().find(|question| question.key.as_str() == key),
+            Some(name) => questions.iter().find(|question| asking::name(kept, question) == *name),
             None if questions.len() > 1 => return Err("it asks several things: name one".into()),
             None => questions.first(),
         };
-        let question = question.ok_or_else(|| format!("run {id} does not ask that any more"))?;
+        let question =
+            question.ok_or_else(|| format!("run {} does not ask that any more", kept.run.id()))?;
         let (key, answer) = (question.key.clone(), asking::answer(question, reply)?);
-        self.tell(id, &Input::Answered { key, by: by.into(), answer }).await
+        Ok(Input::Answered { key, by: by.into(), answer })
     }
 
     /// Tells a run something. The node that performs it sees it there.
-    async fn tell(&self, id: &str, input: &Input) -> Result<(), String> {
+    async fn tell(
+        &self,
+        id: &str,
+        input: impl Fn(&Kept) -> Result<Input, String>,
+    ) -> Result<(), String> {
         for _ in 0..TRIES {
             let (version, kept) = self.load(id).ok_or_else(|| unknown(id))?;
             let mut kept = kept?;
+            let input = &input(&kept)?;
             let before = kept.clone();
             let effects = kept.run.step(self.needs.clock.wall(), input.clone());
             let notes = effects.into_iter().filter_map(|effect| match effect {
@@ -81,6 +88,7 @@ impl Responses {
                 // The person knows that it was not done: it is sent as if for the first time.
                 kept.begun.remove(key);
             }
+            kept.drop_unsent(self.needs.clock.wall());
             if kept == before {
                 return match input {
                     Input::Answered { .. } => {
@@ -201,7 +209,7 @@ impl Responses {
 
     fn brief(&self, id: &Text, kept: &Kept) -> Brief {
         let about = &kept.about;
-        let waits = self.questions(kept).first().map(|question| self.asked(question).says);
+        let waits = self.questions(kept).first().map(|question| self.asked(kept, question).says);
         let stays =
             matches!(kept.run.outcome(), Some(Outcome::Stopped { left, .. }) if !left.is_empty());
         let (status, says) = match (kept.run.outcome(), waits) {
@@ -260,7 +268,7 @@ impl Responses {
         Ok(Detail {
             brief: self.brief(&id.into(), &kept),
             steps: steps.collect(),
-            questions: self.questions(&kept).iter().map(|one| self.asked(one)).collect(),
+            questions: self.questions(&kept).iter().map(|one| self.asked(&kept, one)).collect(),
             effects: did
                 .map(|did| Effect { says: did.says.clone(), until: did.lapses.map(time) })
                 .collect(),

@@ -30,7 +30,7 @@ impl Given {
     }
 
     /// An agent may still be at it.
-    fn is_under_way(&self) -> bool {
+    pub fn is_under_way(&self) -> bool {
         self.standing == Standing::Unanswered && !matches!(self.order.command, Command::Manual(_))
     }
 }
