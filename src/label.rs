@@ -7,7 +7,7 @@ use clap::{Args, ValueEnum};
 use detection::calibration::Budget;
 use node::findings::parse_finding_id;
 use node::labels::Change;
-use node::membership::{Record, Said};
+use node::membership::Said;
 use node::operations::{Findings, classification};
 use node::report::words::{number, time, visible};
 use std::path::PathBuf;
@@ -74,17 +74,13 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     })
 }
 
-fn given(record: &Record) -> Option<Classification> {
-    record.handling()?.classification.get().copied().flatten()
-}
-
 async fn list(findings: &Findings) -> Result<()> {
     let mut labelled = findings.labelled().await?;
     labelled.sort_by_key(|r| (r.handling().and_then(|h| h.classification.stamp()), r.id));
     let mut text = String::new();
     for r in &labelled {
         let at = r.handling().and_then(|h| h.classification.stamp()).unwrap_or_default();
-        let (at, word) = (time(at.wall), classification(given(r)));
+        let (at, word) = (time(at.wall), classification(r.classification()));
         let (class, entity) = (r.class.title(), visible(&r.entity.to_string()));
         text += &format!("{}  {at}  {word:14}  {class}: {entity}\n", r.id);
     }
@@ -96,7 +92,7 @@ async fn list(findings: &Findings) -> Result<()> {
 
 async fn give(findings: &Findings, finding: &str, label: LabelArg, it: &Arguments) -> Result<()> {
     let (_, record) = findings.threat(&parse_finding_id(finding)?).await?;
-    let (id, before) = (record.id, given(&record));
+    let (id, before) = (record.id, record.classification());
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
@@ -123,7 +119,7 @@ async fn give(findings: &Findings, finding: &str, label: LabelArg, it: &Argument
         }
     }
     let all = findings.labelled().await?;
-    let of = |word| number(all.iter().filter(|r| given(r) == Some(word)).count() as u64);
+    let of = |word| number(all.iter().filter(|r| r.classification() == Some(word)).count() as u64);
     let who = match findings {
         Findings::State(_) => "later runs with this state use them",
         Findings::Cluster(..) => "all nodes use them within seconds",

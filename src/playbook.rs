@@ -1,13 +1,15 @@
 //! `watchfire playbook`: versions of response playbooks that a cluster agrees on.
 
 use crate::asking::{Common, Output, Printed, print_json, say, say_one};
+use crate::respond::{pair, planned};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
 use node::operations::{Error, Outcome};
 use node::report::words::visible;
+use node::responding::message::{self, Met};
 use response::check::Grade;
 use serde_json::json;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 /// What the help ends with.
@@ -20,6 +22,7 @@ them.
 Examples:
   watchfire playbook sample block-address        prints a playbook to begin with
   watchfire playbook check isolate-host.json     what is wrong with it, by line
+  watchfire playbook replay isolate-host.json    what it would have done in the last 30 days
   watchfire playbook publish isolate-host.json   a new version of the name in the document
   watchfire playbook activate \"isolate host\" 2
   watchfire playbook list";
@@ -29,6 +32,8 @@ Examples:
 pub enum Playbook {
     /// Check a playbook strictly, and say what is wrong with it by line
     Check(Check),
+    /// Try a playbook on past findings without effect: which it meets, and what it would do
+    Replay(Replay),
     /// Print a playbook to begin with
     Sample {
         /// Which
@@ -54,6 +59,21 @@ pub struct Check {
     import: bool,
     #[command(flatten)]
     printed: Printed,
+}
+
+#[derive(Args)]
+pub struct Replay {
+    /// A playbook as JSON, or the name of an active one
+    #[arg(value_name = "FILE|NAME")]
+    playbook: String,
+    /// Days to look back
+    #[arg(long, default_value_t = 30)]
+    days: u32,
+    /// Value of an external variable that findings do not give (repeatable)
+    #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
+    values: Vec<(String, String)>,
+    #[command(flatten)]
+    common: Common,
 }
 
 /// Playbooks that come with the program.
@@ -96,6 +116,7 @@ pub fn run(what: &Playbook) -> Result<ExitCode> {
                 print!("{}", include_str!("../deploy/playbooks/block-address.json"));
                 Ok(ExitCode::SUCCESS)
             }
+            Playbook::Replay(it) => replay(it).await,
             Playbook::Publish(it) => publish(it).await,
             Playbook::Activate(it) => activate(it).await,
             Playbook::List(common) => list(common).await,
@@ -132,6 +153,35 @@ const fn grade(grade: Grade) -> &'static str {
         Grade::Unrunnable => "cannot be run",
         Grade::Error => "error",
     }
+}
+
+async fn replay(it: &Replay) -> Result<ExitCode> {
+    let (playbook, days) = (it.playbook.clone(), it.days);
+    let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
+    let document = is_file.then(|| std::fs::read_to_string(&playbook)).transpose();
+    let document = document.with_context(|| playbook.clone())?;
+    let values = it.values.iter().cloned().collect();
+    let replay = message::Replay { playbook, document, days: Some(days), values };
+    let all = it.common.open()?.replay_playbook(replay).await?;
+    say(it.common.output, &json!(all), || {
+        let one = |met: &Met| {
+            let Met { time, finding, class, .. } = met;
+            let how = if met.automatic { ", by itself" } else { "" };
+            let wrong = if met.false_positive { ", a FALSE POSITIVE" } else { "" };
+            let (entity, plan) = (visible(&met.entity), planned(&met.plan));
+            format!("{time}  {finding}  {class} of {entity}{how}{wrong}\n{plan}")
+        };
+        let mut text: String = all.latest.iter().map(one).collect();
+        if all.met > all.latest.len() as u64 {
+            text += &format!("these are the latest {}\n", all.latest.len());
+        }
+        format!(
+            "{text}it meets {} of {} findings of the last {days} days; analysts called {} of those \
+             false. Nothing was done",
+            all.met, all.findings, all.false_positives
+        )
+    })?;
+    Ok(ExitCode::SUCCESS)
 }
 
 async fn publish(it: &Publish) -> Result<ExitCode> {

@@ -5,7 +5,7 @@ use anyhow::{Context, Result};
 use clap::{Args, Subcommand};
 use node::operations::Outcome;
 use node::report::words::visible;
-use node::responding::message::{Begin, Brief, Detail, Proposal, Reply, Word};
+use node::responding::message::{Begin, Brief, Detail, Plan, Proposal, Reply, Word};
 use serde_json::json;
 use std::fmt::Write as _;
 use std::path::PathBuf;
@@ -123,7 +123,7 @@ pub struct Said {
 }
 
 /// `address=192.0.2.7` or `__address__=192.0.2.7`.
-fn pair(text: &str) -> Result<(String, String), String> {
+pub fn pair(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("NAME=VALUE")?;
     let name = match name.starts_with("__") {
         true => name.to_owned(),
@@ -192,15 +192,8 @@ async fn propose(finding: &str, common: &Common) -> Result<()> {
         let one = |it: &Proposal| {
             let takes = it.minutes.map_or_else(String::new, |m| format!(", {m} minutes"));
             let mark = if it.fits { "" } else { "not for this: " };
-            let mut text =
-                format!("{}: {mark}{}{takes}\n", visible(&it.playbook), visible(&it.why));
-            for step in &it.plan.steps {
-                _ = writeln!(text, "  {}", visible(step));
-            }
-            for problem in &it.plan.problems {
-                _ = writeln!(text, "  not possible: {}", visible(problem));
-            }
-            text
+            let (name, why) = (visible(&it.playbook), visible(&it.why));
+            format!("{name}: {mark}{why}{takes}\n{}", planned(&it.plan))
         };
         let best = all.first().filter(|one| one.fits);
         let next = best
@@ -288,7 +281,17 @@ fn shown(run: &Detail) -> String {
             _ = write!(text, "\n    watchfire respond {} {}{which}", word.name(), run.brief.id);
         }
     }
+    if let Some(link) = &run.link {
+        _ = write!(text, "\n{}", visible(link));
+    }
     text
+}
+
+/// What a playbook would do, as indented lines.
+pub fn planned(plan: &Plan) -> String {
+    let steps = plan.steps.iter().map(|step| format!("  {}\n", visible(step)));
+    let problems = plan.problems.iter().map(|why| format!("  not possible: {}\n", visible(why)));
+    steps.chain(problems).collect()
 }
 
 async fn answer(it: &Said, answer: Word) -> Result<()> {

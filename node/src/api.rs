@@ -461,6 +461,7 @@ fn responses() -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(responses::runs, responses::begin_run))
         .routes(routes!(responses::proposals))
         .routes(routes!(responses::plan))
+        .routes(routes!(responses::replay_playbook))
         .routes(routes!(responses::stop_all))
         .routes(routes!(responses::run))
         .routes(routes!(responses::answer))

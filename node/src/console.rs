@@ -14,6 +14,7 @@ mod deeds;
 mod exceptions;
 mod forecast;
 mod frame;
+mod graph;
 mod incident;
 mod inspect;
 mod live;

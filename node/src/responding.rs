@@ -14,6 +14,7 @@ mod automatic;
 pub mod config;
 mod driving;
 mod experience;
+mod graph;
 mod kept;
 mod known;
 pub mod message;
@@ -21,6 +22,8 @@ mod outside;
 mod people;
 mod plan;
 mod proposals;
+mod replay;
+mod starting;
 
 pub use outside::Outside;
 

@@ -96,6 +96,8 @@ impl Site {
     /// Has somebody guess passwords just now.
     fn attack(&self, by: &str) {
         let now = jiff::Timestamp::now().as_second();
+        // A minute over the full hour would be two findings.
+        let now = if now % 3_600 < 60 { now - now % 3_600 } else { now };
         let line = |n: i64| {
             let time = jiff::Timestamp::from_second(now - 60 + n / 5).unwrap();
             format!("{time} gate1 sshd[7]: Failed password for root from {by} port 4000 ssh2\n")
@@ -167,10 +169,18 @@ fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
 #[test]
 fn people_are_asked_and_what_is_protected_stays_open() {
     let Some(site) = Site::new(2) else { return };
-    site.configure(&format!("[site.safety]\noperators = [\"198.51.100.8\"]\n{EDGE}"));
+    let console = "console = \"https://soc.example/\"\n";
+    site.configure(&format!("{console}[site.safety]\noperators = [\"198.51.100.8\"]\n{EDGE}"));
     for attacker in ["198.51.100.7", "198.51.100.8"] {
         site.attack(attacker);
     }
+    site.finding("198.51.100.8");
+    let replayed = site.run(&["playbook", "replay", "block.json"]);
+    assert!(replayed.contains("edge: deny 198.51.100.7 for 60 minutes"), "{replayed}");
+    assert!(replayed.contains("not possible: 198.51.100.8 is protected"), "{replayed}");
+    assert_eq!((site.blocks("198.51.100.7"), site.latest()), (0, Value::Null));
+    let replayed = site.run(&["playbook", "replay", "block address", "--days", "0"]);
+    assert!(replayed.contains("it meets 0 of 0 findings"), "{replayed}");
     let begin = |by: &str, more: &[&str]| {
         let finding = site.finding(by);
         site.run(&[&["respond", "run", "block address", "--finding", &finding], more].concat());
@@ -180,6 +190,7 @@ fn people_are_asked_and_what_is_protected_stays_open() {
     until("it is refused", || (site.latest()["status"] == "failed").then_some(()));
     let said = site.run(&["respond", "show", &run]);
     assert!(said.contains("198.51.100.8 is protected"), "{said}");
+    assert!(said.contains(&format!("https://soc.example/responses?run={run}")), "{said}");
 
     let run = begin("198.51.100.7", &["--approval"]);
     until("it waits", || (site.latest()["status"] == "waiting").then_some(()));

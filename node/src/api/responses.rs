@@ -4,7 +4,7 @@ use super::Shared;
 use super::problem::{Problem, unfit};
 use crate::operations::Error;
 use crate::report::words::visible;
-use crate::responding::message::{Begin, Brief, Detail, Plan, Proposal, Reply};
+use crate::responding::message::{Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply};
 use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
@@ -20,10 +20,13 @@ const NOTED: usize = 300;
 /// Where the routes begin whose bodies may have secrets.
 pub const RUNS: &str = "/api/v1/responses";
 
-/// What the audit log has of a request: all but the values of variables.
+/// What the audit log has of a request: all but playbooks and the values of variables.
 pub fn noted(body: &[u8]) -> String {
     let mut told: Value = serde_json::from_slice(body).unwrap_or_default();
-    if let Some(values) = told["values"].as_object_mut() {
+    if let Some(document) = told.get_mut("document") {
+        *document = "…".into();
+    }
+    if let Some(values) = told.get_mut("values").and_then(Value::as_object_mut) {
         values.values_mut().for_each(|value| *value = "…".into());
     }
     visible(&told.to_string()).chars().take(NOTED).collect()
@@ -111,6 +114,24 @@ pub async fn plan(
     Json(begin): Json<Begin>,
 ) -> Result<Json<Plan>, Problem> {
     api.cluster()?.plan_run(begin).await.map(Json).map_err(unfit)
+}
+
+/// Try a playbook on past findings
+///
+/// Which it would have met, and what it would have done. Nothing is changed.
+#[utoipa::path(
+    post,
+    path = "/api/v1/responses/replay",
+    tag = "responses",
+    request_body = Replay,
+    responses((status = 200, description = "The latest first.", body = Replayed)),
+    extensions(("x-permission" = json!("playbooks:write"))),
+)]
+pub async fn replay_playbook(
+    State(api): State<Arc<Shared>>,
+    Json(replay): Json<Replay>,
+) -> Result<Json<Replayed>, Problem> {
+    api.cluster()?.replay_playbook(replay).await.map(Json).map_err(unfit)
 }
 
 /// Run a playbook
@@ -211,5 +232,15 @@ fn missing(error: Error) -> Problem {
     match error {
         Error::Declined(why) => Problem::new(StatusCode::NOT_FOUND, why),
         other => other.into(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn any_body_is_noted_without_its_secrets() {
+        assert_eq!(super::noted(b"[1]"), "[1]");
+        let noted = super::noted(br#"{"document":"secret","values":{"a":"secret"}}"#);
+        assert!(!noted.contains("secret"), "{noted}");
     }
 }

@@ -102,10 +102,13 @@ pub async fn page(api: &Shared, ask: &Ask, id: ThreatId) -> Sheet {
     let all: Vec<Why> = join_all(told.map(|record| api.why(record))).await;
     let alone = api.findings().cluster().is_none();
     let id = record.id.to_string();
-    let proposals = match api.findings().cluster() {
-        Some(cluster) => cluster.proposals(&id).await.unwrap_or_default(),
-        None => Vec::new(),
+    let (proposals, mut runs) = match api.findings().cluster() {
+        Some(cluster) => {
+            tokio::try_join!(cluster.proposals(&id), cluster.runs()).unwrap_or_default()
+        }
+        None => Default::default(),
     };
+    runs.retain(|run| run.entity == record.entity.to_string());
     let explained = || all.iter().flatten().flat_map(|all| all.iter());
     Sheet {
         title: visible(&incident.title),
@@ -118,7 +121,7 @@ pub async fn page(api: &Shared, ask: &Ask, id: ThreatId) -> Sheet {
         ],
         right: [Some(next(ask, &incident, &records, alone))]
             .into_iter()
-            .chain([(!alone).then(|| responses::proposals(ask, &id, &proposals))])
+            .chain([(!alone).then(|| responses::proposals(ask, &id, &proposals, &runs))])
             .chain([Some(label(ask, &records, alone))])
             .chain([Some(related(sorted, &incident, &records, now))])
             .flatten()

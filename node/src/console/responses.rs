@@ -1,6 +1,7 @@
 //! Runs of playbooks: what they wait for, what they did, and which one to begin for a finding.
 
 use super::cluster::reason;
+use super::graph::graph;
 use super::look::{empty, failed};
 use super::{Ask, Part, Sheet};
 use crate::api::Shared;
@@ -25,9 +26,12 @@ pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
         let is_open = matches!(&*run.status, "waiting" | "running");
         if is_open { open.push(run) } else { over.push(run) }
     }
-    let all = open.iter().chain(&over).take(SHOWN);
+    // A link names one run.
+    let named = ask.field("run");
+    let all = open.iter().chain(&over).filter(|run| named.is_empty() || run.id == named);
+    let older: Vec<&Brief> = all.clone().skip(SHOWN).copied().collect();
     let details = match cluster {
-        Some(cluster) => join_all(all.map(|run| cluster.run_of(&run.id))).await,
+        Some(cluster) => join_all(all.take(SHOWN).map(|run| cluster.run_of(&run.id))).await,
         None => Vec::new(),
     };
     let details: Vec<Detail> = details.into_iter().flatten().collect();
@@ -48,7 +52,7 @@ pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
         title: "Responses".into(),
         class: "whole",
         head: head(ask, &headline).into(),
-        left: vec![list(ask, runs.err().as_deref(), &details).into()],
+        left: vec![list(ask, runs.as_ref().err(), &details, &older).into()],
         right: Vec::new(),
     }
 }
@@ -76,21 +80,32 @@ fn head(ask: &Ask, headline: &str) -> Markup {
     }
 }
 
-fn list(ask: &Ask, error: Option<&str>, details: &[Detail]) -> Markup {
+fn list(ask: &Ask, error: Option<&String>, details: &[Detail], older: &[&Brief]) -> Markup {
     html! {
         section.panel #runs aria-labelledby="runs-title" {
             header { h2 #runs-title { "Runs" } }
             @if let Some(error) = error { (failed(Some(error))) }
+            @else if details.is_empty() && !ask.field("run").is_empty() {
+                (empty("act", "", "This run is not known", &html! {
+                    a href="/responses" { "All runs" } })) }
             @else if details.is_empty() { (empty("act", "", "Nothing was run yet", &html! {
                 "Open a finding: it says which playbook fits." })) }
-            @else { div.body.stack { @for run in details { (one(ask, run)) } } }
+            @else { div.body.stack {
+                @for run in details { (one(ask, run)) }
+                @for run in older { p { (title(run)) } }
+            } }
         }
     }
 }
 
+/// The page of one run.
+fn link(run: &str) -> String {
+    format!("/responses?run={run}")
+}
+
 fn title(run: &Brief) -> Markup {
     html! {
-        b { (visible(&run.playbook)) }
+        a href=(link(&run.id)) { b { (visible(&run.playbook)) } }
         @if let Some(finding) = &run.finding {
             " for " a href={ "/threats/" (finding) } { (visible(&run.entity)) }
         }
@@ -101,14 +116,11 @@ fn title(run: &Brief) -> Markup {
 fn one(ask: &Ask, run: &Detail) -> Markup {
     let is_open = matches!(&*run.brief.status, "waiting" | "running");
     html! {
-        details id={ "run-" (run.brief.id) } open[is_open] {
+        details id={ "run-" (run.brief.id) } open[is_open || ask.field("run") == run.brief.id] {
             summary { (title(&run.brief)) }
             @if !is_open && !run.brief.says.is_empty() { p { (visible(&run.brief.says)) } }
             @for question in &run.questions { (asked(ask, &run.brief.id, question)) }
-            ol { @for step in &run.steps { @if step.status != "skipped" { li {
-                (visible(&step.name)) " " span.soft { (step.status) }
-                @if !step.result.is_empty() { ": " (visible(&step.result)) }
-            } } } }
+            (graph(&run.graph))
             @if !run.effects.is_empty() { ul { @for did in &run.effects { li {
                 (visible(&did.says)) @if let Some(until) = &did.until { " until " (until) }
             } } } }
@@ -132,7 +144,7 @@ fn asked(ask: &Ask, run: &str, question: &Asked) -> Markup {
     };
     html! {
         form.stack method="post" action="/do/respond" {
-            input type="hidden" name="back" value="/responses";
+            input type="hidden" name="back" value=(link(run));
             input type="hidden" name="run" value=(run);
             input type="hidden" name="question" value=(question.key);
             p { b { (visible(&question.says)) } " " span.soft { "until " (question.deadline) } }
@@ -148,14 +160,15 @@ fn asked(ask: &Ask, run: &str, question: &Asked) -> Markup {
     }
 }
 
-/// Which playbook to run for a finding, beside it.
-pub fn proposals(ask: &Ask, finding: &str, all: &[Proposal]) -> Part {
+/// Which playbook to run for a finding, beside it, after the `runs` that there were for its entity.
+pub fn proposals(ask: &Ask, finding: &str, all: &[Proposal], runs: &[Brief]) -> Part {
     let may = ask.may(Resource::Approvals);
     let (fits, others): (Vec<&Proposal>, Vec<&Proposal>) = all.iter().partition(|one| one.fits);
     html! {
         section.panel #respond aria-labelledby="respond-title" {
             header { h2 #respond-title { "Respond" } }
             div.body.stack {
+                @for run in runs.iter().take(SHOWN) { p { (title(run)) } }
                 @if fits.is_empty() { p.soft { "No active playbook fits. "
                     a href="/playbooks" { "Playbooks" } } }
                 @for (at, one) in fits.iter().enumerate() {
@@ -164,6 +177,9 @@ pub fn proposals(ask: &Ask, finding: &str, all: &[Proposal]) -> Part {
                             span.soft { (visible(&one.why)) } }
                         @if !one.says.is_empty() { p { (visible(&one.says)) } }
                         ul { @for step in &one.plan.steps { li { (visible(step)) } } }
+                        @if let Some(minutes) = one.minutes { p.soft {
+                            "Takes about " (plural(minutes as u64, "minute", "minutes"))
+                            ". Undo it under Responses." } }
                         form.acts method="post" action="/do/respond" {
                             input type="hidden" name="back" value="/responses";
                             input type="hidden" name="finding" value=(finding);

@@ -4,7 +4,9 @@ use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
 use crate::host::web::secret;
 use crate::responding::config::NAME;
-use crate::responding::message::{Ask, Begin, Brief, Detail, Plan, Proposal, Reply, Said};
+use crate::responding::message::{
+    Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,
+};
 use crate::rollout::asking;
 use cluster::BoxFuture;
 use regions::control_log::STOPPED;
@@ -60,6 +62,17 @@ impl Cluster {
     pub async fn plan_run(&self, begin: Begin) -> Result<Plan, Error> {
         match self.about_responses(&Ask::Plan(begin)).await? {
             Said::Plan(plan) => Ok(plan),
+            other => unexpected(&other),
+        }
+    }
+
+    /// What a playbook would have done about past findings.
+    ///
+    /// # Errors
+    /// As [`Self::plan_run`].
+    pub async fn replay_playbook(&self, replay: Replay) -> Result<Replayed, Error> {
+        match self.about_responses(&Ask::Replay(replay)).await? {
+            Said::Replayed(replayed) => Ok(replayed),
             other => unexpected(&other),
         }
     }

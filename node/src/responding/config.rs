@@ -14,6 +14,8 @@ pub const NAME: &str = "response.toml";
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
+    /// Where people open the console, for links to runs.
+    pub console: Option<String>,
     /// What it acts with, and what no response may do.
     pub site: Site,
     /// How much the organisation depends on hosts, accounts and networks: lists by `low`, `medium`,
@@ -52,6 +54,10 @@ impl Config {
         let text = std::str::from_utf8(text).map_err(|_| "it is not UTF-8".to_owned())?;
         let config: Self = toml::from_str(text).map_err(|error| error.to_string())?;
         config.site.check()?;
+        let is_url = |url: &String| url.starts_with("https://") || url.starts_with("http://");
+        if !config.console.iter().all(is_url) {
+            return Err("console is an address such as https://watchfire.example.net".into());
+        }
         for automatic in &config.automatic {
             automatic.severity()?;
             let unknown = automatic.classes.iter().find(|name| class(name).is_none());
@@ -62,9 +68,12 @@ impl Config {
         }
         Ok(config)
     }
-}
 
-impl Config {
+    /// Where a person answers a run, after signing in.
+    pub fn link(&self, run: &str) -> Option<String> {
+        Some(format!("{}/responses?run={run}", self.console.as_ref()?.trim_end_matches('/')))
+    }
+
     /// How much the organisation depends on a host or an account.
     pub fn criticality_of(&self, name: &str) -> Criticality {
         let mut all = self.criticality.iter().rev();

@@ -16,6 +16,8 @@ pub enum Ask {
     Propose(String),
     /// What a playbook would do.
     Plan(Begin),
+    /// What a playbook would have done about past findings.
+    Replay(Replay),
     /// Run it. The person is believed if a node asks for them.
     Begin(Begin, String),
     /// Answer a question of a run.
@@ -47,6 +49,8 @@ pub enum Said {
     Proposals(Vec<Proposal>),
     /// What would be done.
     Plan(Plan),
+    /// What would have been done.
+    Replayed(Replayed),
     /// The run that began.
     Begun(String),
     /// It is done.
@@ -106,6 +110,10 @@ pub struct Detail {
     pub brief: Brief,
     /// Its steps.
     pub steps: Vec<Step>,
+    /// Its playbooks as a graph, in an order in which ways lead down.
+    pub graph: Vec<Vertex>,
+    /// Where people answer it, if the site has said where its console is.
+    pub link: Option<String>,
     /// What people are asked.
     pub questions: Vec<Asked>,
     /// What it did.
@@ -227,4 +235,66 @@ pub struct Plan {
     pub steps: Vec<String>,
     /// What keeps it from being done.
     pub problems: Vec<String>,
+}
+
+/// A step of a playbook in the graph of a run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Vertex {
+    /// The step as it was the last time.
+    #[serde(flatten)]
+    pub step: Step,
+    /// When it comes, such as `if it fails`; empty if always.
+    pub when: String,
+    /// The steps that it leads to, by their place in the graph.
+    pub next: Vec<usize>,
+}
+
+/// A playbook that is to be tried on past findings.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(default, deny_unknown_fields, rename_all = "camelCase")]
+#[schema(as = PlaybookReplay)]
+pub struct Replay {
+    /// The name of an active playbook.
+    pub playbook: String,
+    /// In its place, the text of one that need not be published.
+    pub document: Option<String>,
+    /// How many days back; 30 without it.
+    pub days: Option<u32>,
+    /// Values of its external variables, beside those that findings give.
+    pub values: BTreeMap<String, String>,
+}
+
+/// What a playbook would have done.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Replayed {
+    /// Findings of these days.
+    pub findings: u64,
+    /// Those of them that it is for.
+    pub met: u64,
+    /// Those of them that it is for and that analysts called false.
+    pub false_positives: u64,
+    /// The latest of those that it is for, with what it would have done.
+    pub latest: Vec<Met>,
+}
+
+/// A finding that a playbook is for.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Met {
+    /// Its id.
+    pub finding: String,
+    /// When it was last seen.
+    pub time: String,
+    /// Whom it is about.
+    pub entity: String,
+    /// Its class.
+    pub class: String,
+    /// Analysts called it false.
+    pub false_positive: bool,
+    /// The playbook would have begun by itself.
+    pub automatic: bool,
+    /// What it would have done.
+    pub plan: Plan,
 }

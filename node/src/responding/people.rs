@@ -1,25 +1,17 @@
 //! What people ask of responses, at any node.
 
-use super::kept::{About, Error, Kept};
-use super::message::{Ask, Begin, Brief, Detail, Effect, Reply, Said, Step};
+use super::graph::{graph, told};
+use super::kept::{Error, Kept};
+use super::message::{Ask, Brief, Detail, Effect, Reply, Said};
 use super::{AGAIN, Responses, asking};
-use crate::host::web::secret;
 use crate::report::words::time;
 use cluster::fabric::{Caller, Permission, Resource, Who};
-use cluster::replication::Record;
-use response::document::Playbook;
-use response::run::{self, Answer, Input, Outcome, Question, Run, Start, Status};
-use std::collections::{BTreeMap, BTreeSet};
-use std::net::IpAddr;
-use threat::entity::Entity;
-use threat::{Text, ThreatId, Timestamp};
+use response::run::{self, Answer, Input, Outcome, Question};
+use threat::Text;
 use tokio::time::sleep;
 
 /// How often a change is tried while others change the same run.
 const TRIES: usize = 10;
-
-/// Digits of a finding that have to be given.
-const SHORTEST: usize = 6;
 
 impl Responses {
     /// Answers about runs, and changes them for who may.
@@ -38,6 +30,7 @@ impl Responses {
             Ask::Show(id) => self.show(&id).map(|detail| Said::Run(Box::new(detail))),
             Ask::Propose(finding) => self.propose(&finding).await.map(Said::Proposals),
             Ask::Plan(begin) => self.plan(begin).await.map(Said::Plan),
+            Ask::Replay(replay) => self.replay(replay).await.map(Said::Replayed),
             Ask::Begin(begin, by) => self.begin(begin, &name(by)).await.map(Said::Begun),
             Ask::Answer { run, reply, by } => {
                 let by = name(by);
@@ -107,96 +100,6 @@ impl Responses {
         Err("the cluster does not agree on it at the moment: try again".into())
     }
 
-    /// Runs a playbook; gives the run's id.
-    pub(super) async fn begin(&self, begin: Begin, by: &str) -> Result<String, String> {
-        let (about, run) = self.started(&begin, by).await?;
-        let id = run.id().to_owned();
-        match self.save(None, &Kept::new(about, run)).await {
-            // Somebody began it a moment ago.
-            Ok(_) | Err(Error::Overtaken) => Ok(id),
-            Err(Error::Refused(reason) | Error::NoAnswer(reason)) => Err(reason),
-        }
-    }
-
-    /// A run as it begins. What it asks for is done once it is agreed on.
-    pub(super) async fn started(&self, begin: &Begin, by: &str) -> Result<(About, Run), String> {
-        if self.config().is_none() {
-            return Err("nothing may respond yet: `watchfire respond setup --example` prints a \
-                        configuration to begin with"
-                .into());
-        }
-        let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
-        if begin.id.as_ref().is_some_and(|id| id.is_empty() || !id.chars().all(is_id)) {
-            return Err("the id of a run has lower-case letters, digits and -".into());
-        }
-        let playbooks = self.playbooks().await;
-        let active =
-            playbooks.iter().find(|one| *one.name == *begin.playbook).ok_or_else(|| {
-                let all: Vec<&str> = playbooks.iter().map(|one| &*one.name).collect();
-                let known = if all.is_empty() { "none has".into() } else { all.join(", ") };
-                format!("no playbook {:?} has an active version; {known}", begin.playbook)
-            })?;
-        let record = match &begin.finding {
-            Some(id) => Some(self.finding(id).await?),
-            None => None,
-        };
-        let mut values = record.as_ref().map_or_else(BTreeMap::new, given);
-        let playbook = Playbook::clone(&active.playbook);
-        let external = |name: &str| {
-            playbook.playbook_variables.get(name).is_some_and(|variable| variable.external)
-        };
-        values.retain(|name, _| external(name));
-        values.extend(begin.values.clone());
-        let approve: BTreeSet<String> = match begin.approval {
-            // Also of those that it calls.
-            true => {
-                playbooks.iter().flat_map(|one| one.playbook.workflow.keys().cloned()).collect()
-            }
-            false => BTreeSet::new(),
-        };
-        let lookup = |id: &str, version: Option<&str>| {
-            let all = playbooks.iter().map(|one| &one.playbook);
-            let mut found = all.filter(|one| {
-                one.id == id && version.is_none_or(|version| is_time(version, one.modified))
-            });
-            found.next().map(|one| Playbook::clone(one))
-        };
-        let id = begin.id.clone().unwrap_or_else(|| secret()[..12].to_owned());
-        let now = self.needs.clock.wall();
-        let start = Start { id: id.as_str().into(), playbook, values, approve, lookup: &lookup };
-        let (run, _) = Run::start(now, start).map_err(|error| error.to_string())?;
-        let about = About {
-            finding: record.as_ref().map(|record| record.id),
-            entity: record.as_ref().map_or_else(String::new, |record| record.entity.to_string()),
-            case: record.as_ref().map(|record| self.case(record)),
-            playbook: active.name.to_string(),
-            playbook_id: active.playbook.id.clone(),
-            version: active.version,
-            by: by.into(),
-            begun: now,
-        };
-        Ok((about, run))
-    }
-
-    /// A finding by its id, or by the beginning of it that lists show.
-    pub(super) async fn finding(&self, id: &str) -> Result<Record, String> {
-        if let Some(record) = id.parse().ok().and_then(|id: ThreatId| self.needs.threats.get(id)) {
-            return Ok(record);
-        }
-        let mut found = Vec::new();
-        let look = |record: &Record| {
-            if id.len() >= SHORTEST && found.len() < 2 && record.id.to_string().starts_with(id) {
-                found.push(record.clone());
-            }
-        };
-        self.needs.threats.each(look).await;
-        match (found.pop(), found.is_empty()) {
-            (Some(record), true) => Ok(record),
-            (Some(_), false) => Err(format!("several findings begin with {id}: give more digits")),
-            (None, _) => Err(format!("there is no finding {id}")),
-        }
-    }
-
     pub(super) fn list(&self) -> Vec<Brief> {
         let all = self.runs().into_iter().filter_map(|(id, run)| {
             let kept = Kept::read(&run.state).ok()?;
@@ -252,22 +155,13 @@ impl Responses {
     fn show(&self, id: &str) -> Result<Detail, String> {
         let (_, kept) = self.load(id).ok_or_else(|| unknown(id))?;
         let kept = kept?;
-        let steps = kept.run.steps().into_iter().map(|shown| {
-            let step = kept.run.step_of_playbook(&shown.playbook, &shown.step);
-            let name = step.map(|step| step.name.clone()).filter(|name| !name.is_empty());
-            let kind = shown.step.split("--").next().unwrap_or_default();
-            Step {
-                name: name.unwrap_or_else(|| kind.to_owned()),
-                status: status(shown.status).into(),
-                since: shown.since.map(time),
-                result: shown.result,
-                depth: shown.path.len() / 2,
-            }
-        });
+        let steps = kept.run.steps().into_iter().map(|it| told(&kept.run, &it, it.path.len() / 2));
         let did = kept.effects.values().flatten();
         Ok(Detail {
             brief: self.brief(&id.into(), &kept),
             steps: steps.collect(),
+            graph: graph(&kept.run),
+            link: self.config().and_then(|config| config.link(id)),
             questions: self.questions(&kept).iter().map(|one| self.asked(&kept, one)).collect(),
             effects: did
                 .map(|did| Effect { says: did.says.clone(), until: did.lapses.map(time) })
@@ -276,41 +170,6 @@ impl Responses {
     }
 }
 
-const fn status(status: Status) -> &'static str {
-    match status {
-        Status::Waiting => "waiting",
-        Status::Running => "running",
-        Status::Done => "done",
-        Status::Failed => "failed",
-        Status::Unknown => "unknown",
-        Status::Skipped => "skipped",
-        Status::Undone => "undone",
-    }
-}
-
-/// Versions of a playbook are told apart by when they were made.
-fn is_time(text: &str, at: Timestamp) -> bool {
-    text.parse::<jiff::Timestamp>().is_ok_and(|time| time.as_millisecond() == at.millis())
-}
-
 fn unknown(id: &str) -> String {
     format!("there is no run {id}: `watchfire respond list` lists them")
-}
-
-/// What a finding gives the variables of a playbook.
-fn given(record: &Record) -> BTreeMap<String, String> {
-    let entity = record.entity.to_string();
-    let mut values = BTreeMap::from([
-        ("__finding__".to_owned(), record.id.to_string()),
-        ("__class__".into(), record.class.name().into()),
-        ("__severity__".into(), record.gravity().name().into()),
-    ]);
-    let name = match &record.entity {
-        Entity::Host(_) if entity.parse::<IpAddr>().is_ok() => "__address__",
-        Entity::Host(_) => "__host__",
-        Entity::User(_) => "__account__",
-        Entity::Source(_) => return values,
-    };
-    values.insert(name.into(), entity);
-    values
 }

@@ -4,7 +4,7 @@ use super::Responses;
 use super::asking::text;
 use super::message::{Begin, Plan};
 use response::actions::tasks;
-use response::run::{Answer, Asked, Effect, Input, Outcome};
+use response::run::{Answer, Asked, Effect, Input, Outcome, Run};
 use std::collections::{BTreeMap, VecDeque};
 
 /// Steps that are looked at: more than anybody reads.
@@ -13,7 +13,11 @@ const STEPS: usize = 500;
 impl Responses {
     /// Says what a playbook would do, and changes nothing.
     pub(super) async fn plan(&self, begin: Begin) -> Result<Plan, String> {
-        let (_, mut run) = self.started(&begin, "plan").await?;
+        Ok(self.rehearse(self.started(&begin, "plan").await?.1))
+    }
+
+    /// Takes a run to its end without any effect.
+    pub(super) fn rehearse(&self, mut run: Run) -> Plan {
         let (site, mut now) = (self.site().unwrap_or_default(), self.needs.clock.wall());
         let policy = site.policy();
         let (mut plan, mut wake) = (Plan::default(), None);
@@ -79,6 +83,6 @@ impl Responses {
             };
             effects.extend(run.step(now, input));
         }
-        Ok(plan)
+        plan
     }
 }

@@ -11,7 +11,9 @@ use std::collections::BTreeMap;
 use threat::entity::Entity;
 use threat::mutants::{Mutant, is_live};
 use threat::threats::Indicators;
-use threat::{DetectorKind, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp, codec};
+use threat::{
+    Classification, DetectorKind, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp, codec,
+};
 
 /// Version of a record's bytes.
 const FORMAT: u8 = 1;
@@ -187,6 +189,11 @@ impl Record {
     /// Where the work on it stands.
     pub fn status(&self) -> Status {
         self.handling().and_then(|h| h.status.get()).copied().unwrap_or(Status::Open)
+    }
+
+    /// What analysts say that it is.
+    pub fn classification(&self) -> Option<Classification> {
+        self.handling()?.classification.get().copied().flatten()
     }
 
     /// The effective severity: the one that an analyst set, else that of the verdicts.

@@ -78,13 +78,17 @@ impl Candidate {
         }
     }
 
+    /// Whether its author means it for such threats.
+    pub fn is_for(&self, class: ThreatClass) -> bool {
+        self.claims.classes.is_empty() || self.claims.classes.contains(&class)
+    }
+
     /// Why it cannot be chosen for a case, if it cannot.
     pub(super) fn obstacle(&self, case: &Case) -> Option<String> {
-        let classes = &self.claims.classes;
         let limit = case.criticality.impact();
         if let Some(why) = &self.obstacle {
             Some(why.clone())
-        } else if !classes.is_empty() && !classes.contains(&case.class) {
+        } else if !self.is_for(case.class) {
             Some("it is for other threats".to_owned())
         } else if self.impact > limit {
             let (impact, criticality) = (self.impact, case.criticality);
