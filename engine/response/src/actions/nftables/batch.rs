@@ -113,7 +113,8 @@ fn rules() -> Vec<Value> {
     let connection = json!({ "concat": [
         field("ip", "saddr"),
         field("ip", "daddr"),
-        { "meta": { "key": "l4proto" } },
+        // Not `meta l4proto`: nft 1.0.6 swaps the order of its one byte, which Linux 7.3 refuses.
+        field("ip", "protocol"),
         field("th", "sport"),
         field("th", "dport"),
     ] });

@@ -198,6 +198,17 @@ while True:
 
 #[test]
 fn connections_that_are_open_are_cut() {
+    is_cut_by(&deny("203.0.113.7/32"));
+    let connection = Connection {
+        source: Some("203.0.113.7/32".parse().unwrap()),
+        destination_port: Some(4000),
+        protocol: Some(Protocol::Tcp),
+        ..Connection::default()
+    };
+    is_cut_by(&Ruling { verdict: Verdict::Deny, traffic: Traffic::Connection(connection) });
+}
+
+fn is_cut_by(ruling: &Ruling) {
     let Some(namespace) = Namespace::with("python3") else { return };
     if Namespace::with("nft").is_none() {
         return;
@@ -214,7 +225,7 @@ fn connections_that_are_open_are_cut() {
         talk.args(&argv[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
     let mut says = BufReader::new(talk.stdout.take().unwrap()).lines();
     assert_eq!(says.next().unwrap().unwrap(), "open");
-    assert!(is_about(&put(&namespace, "one", &deny("203.0.113.7/32"), 600), 600));
+    assert!(is_about(&put(&namespace, "one", ruling, 600), 600));
     talk.stdin.as_mut().unwrap().write_all(b"\n").unwrap();
     assert_eq!(says.next().unwrap().unwrap(), "cut");
     drop(talk.stdin.take());
