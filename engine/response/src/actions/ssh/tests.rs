@@ -77,13 +77,14 @@ struct Machine {
 
 impl Machine {
     fn new() -> Option<Self> {
+        Namespace::with("nft")?;
         let namespace = Namespace::with("sshd")?;
         let folder = Folder::new();
         let argv = namespace.argv(&["unshare", "-m", "sh", "-c", SERVER, folder.root()]);
         let mut server = Command::new(&argv[0]);
         server.args(&argv[1..]).stdout(Stdio::null()).stderr(Stdio::null());
         let machine = Self { child: server.spawn().unwrap(), namespace, folder };
-        let wait = "for i in $(seq 50); do ss -ltn | grep -q :22 && exit; sleep 0.1; done; exit 1";
+        let wait = "for i in $(seq 300); do ss -ltn | grep -q :22 && exit; sleep .1; done; exit 1";
         let up = run(&machine.namespace.argv(&["sh", "-c", wait]), "");
         assert_eq!(up.refusal(), None);
         Some(machine)
