@@ -6,6 +6,7 @@
 //! policy and the budget are asked on the way, and cannot be left out.
 
 pub mod accounts;
+pub mod aws;
 pub mod crowdsec;
 mod errand;
 pub mod http;

@@ -235,6 +235,11 @@ impl Policy {
         Ok(())
     }
 
+    /// Refuses a network of any size in which the site protects an address.
+    pub(crate) fn check_listed(&self, network: IpNet) -> Result<(), Refusal> {
+        self.check_lists(&Touch::Network(network), |entry| entry.meets(network))
+    }
+
     fn check_network(&self, touch: &Touch, network: IpNet) -> Result<(), Refusal> {
         for network in address::meanings(network) {
             self.check_size(network)?;

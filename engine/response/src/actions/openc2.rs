@@ -1,5 +1,6 @@
 //! Commands of OpenC2: what they mean to the built-in actuators, and how others are spoken to.
 
+use super::aws;
 use super::http::Call;
 use super::traffic::{Connection, Protocol, Traffic};
 use super::{Next, Reply, Trace};
@@ -35,6 +36,8 @@ pub enum Action {
     Allow,
     /// Take back what denies it.
     Delete,
+    /// Cut it off from everything.
+    Contain,
     /// Find something out.
     Ask,
     /// Something that no built-in actuator does.
@@ -50,6 +53,13 @@ pub enum Subject {
     Account(String),
     /// A host, a domain or a URL.
     Place(Touch),
+    /// An instance of EC2.
+    Instance {
+        /// Such as `i-0123456789abcdef0`.
+        id: String,
+        /// The name of the host, if that is said, too.
+        name: Option<String>,
+    },
     /// The number of a rule, or something that is of no concern here.
     Other,
 }
@@ -73,6 +83,7 @@ impl Meaning {
                 "deny" => Action::Deny,
                 "allow" => Action::Allow,
                 "delete" => Action::Delete,
+                "contain" => Action::Contain,
                 "query" | "scan" | "locate" | "investigate" => Action::Ask,
                 _ => Action::Other,
             };
@@ -105,7 +116,12 @@ fn subject(kind: &str, target: &Value) -> Result<Subject, String> {
         "uri" => Subject::Place(Touch::Url(text()?.into())),
         "device" => {
             let name = target["hostname"].as_str().or(target["idn_hostname"].as_str());
-            name.map_or(Subject::Other, |name| Subject::Place(Touch::Host(name.into())))
+            match target["device_id"].as_str().filter(|id| aws::is_id("i-", id)) {
+                Some(id) => Subject::Instance { id: id.to_owned(), name: name.map(String::from) },
+                None => {
+                    name.map_or(Subject::Other, |name| Subject::Place(Touch::Host(name.into())))
+                }
+            }
         }
         _ => Subject::Other,
     })

@@ -1,5 +1,6 @@
 //! From an order to what is done for it, and by whom.
 
+use super::aws::{Aws, Measure};
 use super::http::Call;
 use super::openc2::{Action, Meaning, Subject};
 use super::site::{Actuator, Site};
@@ -9,6 +10,7 @@ use super::traffic::{Ruling, Traffic, Verdict};
 use super::{Login, Place};
 use crate::document::{Command, Target};
 use crate::order::Order;
+use crate::safety::Touch;
 use serde_json::Value;
 use threat::Timestamp;
 
@@ -125,7 +127,7 @@ fn deed(name: &str, actuator: &Actuator, meaning: &Meaning, site: &Site) -> Resu
                 Action::Deny => Ok(Deed::Rule(nftables.clone(), ruling(Verdict::Deny), seconds)),
                 Action::Allow => Ok(Deed::Rule(nftables.clone(), ruling(Verdict::Allow), seconds)),
                 Action::Delete => Ok(Deed::Release(nftables.clone(), ruling(Verdict::Deny))),
-                Action::Ask | Action::Other => {
+                Action::Contain | Action::Ask | Action::Other => {
                     Err(cannot("do anything but deny, allow and delete"))
                 }
             }
@@ -137,8 +139,31 @@ fn deed(name: &str, actuator: &Actuator, meaning: &Meaning, site: &Site) -> Resu
                 _ => Err(cannot("do anything but deny and delete")),
             }
         }
+        (Actuator::Aws(aws), ..) => {
+            Ok(Deed::Aws(aws.clone(), measure(aws, meaning).map_err(cannot)?))
+        }
         (Actuator::Nftables(_), ..) => Err(cannot("act on anything but networks and connections")),
         (Actuator::Crowdsec(_), ..) => Err(cannot("act on anything but networks")),
+    }
+}
+
+/// What AWS does for a command, or what it cannot.
+fn measure(aws: &Aws, meaning: &Meaning) -> Result<Measure, &'static str> {
+    if meaning.seconds.is_some() {
+        return Err("let anything lapse: leave out `duration` and `stop_time`, and undo the run");
+    }
+    let quarantine = |host: &str| {
+        let group = aws.quarantine_group.clone().ok_or("contain without `quarantine_group`")?;
+        Ok(Measure::Quarantine { host: host.to_owned(), group })
+    };
+    match (meaning.action, &meaning.subject) {
+        (Action::Contain, Subject::Instance { id, .. }) => quarantine(id),
+        (Action::Contain, Subject::Place(Touch::Host(name))) => quarantine(name),
+        (Action::Deny, Subject::Traffic(Traffic::Network(network))) => {
+            let acl = aws.network_acl.clone().ok_or("deny without `network_acl`")?;
+            Ok(Measure::Deny { network: *network, acl })
+        }
+        _ => Err("do anything but contain instances and deny networks"),
     }
 }
 

@@ -1,6 +1,7 @@
 //! What a site acts with.
 
 use super::accounts::Accounts;
+use super::aws::Aws;
 use super::crowdsec::Crowdsec;
 use super::nftables::Nftables;
 use super::place::Place;
@@ -68,10 +69,14 @@ impl Site {
         for (name, actuator) in &self.actuators {
             let program = match actuator {
                 Actuator::Nftables(nftables) => nftables.program.is_empty(),
+                Actuator::Aws(aws) => aws.program.is_empty(),
                 Actuator::Accounts(_) | Actuator::Crowdsec(_) => false,
             };
             if program {
                 return Err(format!("{name} has no program"));
+            }
+            if let Actuator::Aws(aws) = actuator {
+                aws.check().map_err(|why| format!("{name} {why}"))?;
             }
             let host = actuator.host();
             if host.is_some_and(|host| host.parse::<Entry>().is_err()) {
@@ -92,6 +97,8 @@ pub enum Actuator {
     Crowdsec(Crowdsec),
     /// Accounts of a Linux machine.
     Accounts(Accounts),
+    /// A VPC of AWS.
+    Aws(Aws),
 }
 
 impl Actuator {
@@ -100,7 +107,7 @@ impl Actuator {
         match self {
             Self::Nftables(nftables) => Some(&nftables.place),
             Self::Accounts(accounts) => Some(&accounts.place),
-            Self::Crowdsec(_) => None,
+            Self::Crowdsec(_) | Self::Aws(_) => None,
         }
     }
 
@@ -108,6 +115,7 @@ impl Actuator {
     fn host(&self) -> Option<&str> {
         match (self, self.place()) {
             (Self::Crowdsec(crowdsec), _) => Some(safety::host(&crowdsec.url).unwrap_or_default()),
+            (Self::Aws(aws), _) => Some(safety::host(aws.endpoint.as_ref()?).unwrap_or_default()),
             (_, Some(Place::Ssh(login))) => Some(&login.host),
             (_, Some(Place::Here) | None) => None,
         }

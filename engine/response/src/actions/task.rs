@@ -1,6 +1,7 @@
 //! What one actuator does for an order.
 
 use super::accounts::Accounts;
+use super::aws::{Aws, Measure};
 use super::crowdsec::Crowdsec;
 use super::http::Call;
 use super::nftables::Nftables;
@@ -33,6 +34,8 @@ pub(super) enum Deed {
     Pardon(Crowdsec, IpNet),
     /// Lock an account.
     Lock(Accounts, String),
+    /// Have a measure in force in a VPC until it is undone.
+    Aws(Aws, Measure),
     /// Send a request.
     Call(Call),
     /// Send a command of OpenC2.
@@ -66,9 +69,13 @@ impl Task {
     /// # Errors
     /// Any [`Refusal`] of the policy.
     pub fn check(&self, policy: &Policy) -> Result<(), Refusal> {
+        let check_host = |name: &String| policy.check(&Touch::Host(name.as_str().into()));
         match &self.deed {
             Deed::Rule(_, ruling, _) => ruling.traffic.check(policy, ruling.verdict),
-            Deed::Decide(_, network, _) => policy.check(&Touch::Network(*network)),
+            Deed::Aws(_, Measure::Quarantine { host, .. }) => check_host(host),
+            Deed::Decide(_, network, _) | Deed::Aws(_, Measure::Deny { network, .. }) => {
+                policy.check(&Touch::Network(*network))
+            }
             Deed::Lock(_, account) => policy.check(&Touch::Account(account.as_str().into())),
             Deed::OpenC2(_, meaning) => match (meaning.action, &meaning.subject) {
                 (Action::Delete | Action::Ask, _) | (_, Subject::Other) => Ok(()),
@@ -76,6 +83,9 @@ impl Task {
                 (Action::Allow, _) => Ok(()),
                 (_, Subject::Traffic(traffic)) => traffic.check(policy, Verdict::Deny),
                 (_, Subject::Account(name)) => policy.check(&Touch::Account(name.as_str().into())),
+                (_, Subject::Instance { id, name }) => {
+                    name.iter().chain([id]).try_for_each(check_host)
+                }
                 (_, Subject::Place(touch)) => policy.check(touch),
             },
             Deed::Release(..) | Deed::Pardon(..) | Deed::Call(_) | Deed::Line(_) => Ok(()),
@@ -121,6 +131,13 @@ impl Task {
             Deed::Lock(accounts, account) => accounts
                 .lock(key, account, replies)
                 .map(|()| self.effect(format!("{name}: account {account:?} locked"), Trace::Keyed)),
+            Deed::Aws(aws, measure) => aws.take(key, measure, (policy, begun), replies).map(|id| {
+                let says = match measure {
+                    Measure::Quarantine { .. } => format!("{name}: {id} in quarantine"),
+                    Measure::Deny { network, .. } => format!("{name}: deny {}", net(*network)),
+                };
+                Effect { output: id, ..self.effect(says, Trace::Keyed) }
+            }),
             Deed::Call(call) => call
                 .send(begun, replies)
                 .map(|output| Effect { output, ..self.effect(call.to_string(), Trace::Final) }),
@@ -150,6 +167,7 @@ impl Task {
                 crowdsec.look(&self.key, replies).map(|left| left.is_some())
             }
             Deed::Lock(accounts, account) => accounts.look(&self.key, account, replies),
+            Deed::Aws(aws, measure) => aws.look(&self.key, measure, replies),
             _ => Next::Unknown(format!("{} cannot be asked about it", self.actuator)),
         }
     }
@@ -163,6 +181,7 @@ impl Task {
             }
             (Deed::Decide(crowdsec, ..), _) => crowdsec.undo(&self.key, replies),
             (Deed::Lock(accounts, account), _) => accounts.unlock(&self.key, account, replies),
+            (Deed::Aws(aws, measure), _) => aws.undo(&self.key, measure, replies),
             (Deed::Call(call), _) if !call.changes() => Next::Done(()),
             (Deed::OpenC2(call, _), Some(Trace::Rule { profile, number })) => {
                 openc2::undo(call, profile, *number, replies)

@@ -1,6 +1,7 @@
 //! What a task does, for people who decide whether it may.
 
 use super::Task;
+use super::aws::Measure;
 use super::task::Deed;
 use super::traffic::net;
 use std::fmt;
@@ -19,6 +20,13 @@ impl fmt::Display for Task {
             }
             Deed::Pardon(_, network) => write!(f, "{name}: no longer deny {}", net(*network)),
             Deed::Lock(_, account) => write!(f, "{name}: lock account {account:?}"),
+            Deed::Aws(_, Measure::Quarantine { host, .. }) => write!(
+                f,
+                "{name}: quarantine instance {host:?} until it is undone; open connections go on"
+            ),
+            Deed::Aws(_, Measure::Deny { network, acl }) => {
+                write!(f, "{name}: deny {} in {acl} until it is undone", net(*network))
+            }
             Deed::Call(call) | Deed::OpenC2(call, _) => write!(f, "{call}"),
             Deed::Line(line) => write!(f, "{line}"),
         }

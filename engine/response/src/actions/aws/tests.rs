@@ -1,0 +1,118 @@
+mod cloud;
+mod stories;
+
+use crate::actions::tests::{converse, failed, key, wrote};
+use crate::actions::{Next, Site, Task, tasks};
+use crate::order::Order;
+use crate::run::{Effect, Run, Start};
+use serde_json::{Value, json};
+use threat::Timestamp;
+
+const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
+
+fn site(more: &Value) -> Site {
+    let mut aws = json!({
+        "type": "aws", "region": "eu-central-1", "endpoint": cloud::ENDPOINT,
+        "quarantine_group": "sg-0123abcd", "network_acl": "acl-0123abcd",
+    });
+    aws.as_object_mut().unwrap().extend(more.as_object().unwrap().clone());
+    let site = json!({
+        "safety": { "operators": ["198.51.100.7"] },
+        "actuators": { "cloud": aws }, "categories": { "aws": ["cloud"] },
+    });
+    serde_json::from_value(site).unwrap()
+}
+
+fn contain(host: &str) -> Value {
+    json!({ "action": "contain", "target": { "device": { "hostname": host } } })
+}
+
+fn deny(network: &str) -> Value {
+    let kind = if network.contains(':') { "ipv6_net" } else { "ipv4_net" };
+    json!({ "action": "deny", "target": { kind: network } })
+}
+
+fn order(word: &str, content: &Value) -> Order {
+    let content = content.to_string();
+    let command = json!({ "type": "openc2-http", "command": "POST /", "content": content });
+    Order {
+        key: key(word),
+        command: serde_json::from_value(command).unwrap(),
+        agent: serde_json::from_value(json!({ "type": "net-address", "name": "cloud" })).unwrap(),
+        target: None,
+        deadline: NOW,
+    }
+}
+
+fn task(site: &Site, word: &str, content: &Value) -> Task {
+    tasks(&order(word, content), site, NOW).unwrap().remove(0)
+}
+
+#[test]
+fn a_configuration_that_cannot_work_is_refused() {
+    assert_eq!(site(&json!({})).check(), Ok(()));
+    for wrong in [
+        json!({ "region": "" }),
+        json!({ "program": [] }),
+        json!({ "endpoint": "" }),
+        json!({ "quarantine_group": "sg-*" }),
+        json!({ "network_acl": "default" }),
+        json!({ "quarantine_group": null, "network_acl": null }),
+        json!({ "rules": [9, 8] }),
+    ] {
+        assert!(site(&wrong).check().is_err(), "{wrong}");
+    }
+}
+
+#[test]
+fn what_is_to_lapse_is_refused() {
+    for mut content in [contain("web1"), deny("203.0.113.7")] {
+        content["args"] = json!({ "duration": 60_000 });
+        let error = tasks(&order("one", &content), &site(&json!({})), NOW).err().unwrap();
+        assert!(error.to_string().starts_with("cloud cannot let anything lapse"));
+    }
+}
+
+#[test]
+fn what_is_protected_large_or_no_name_never_reaches_aws() {
+    let site = site(&json!({}));
+    let hosts = ["*", "web?", "$(touch x)", "file://x", "a,b", "", "198.51.100.7"].map(contain);
+    for content in hosts.iter().chain(&["198.51.100.7", "203.0.0.0/8"].map(deny)) {
+        let next = task(&site, "one", content).act(&site.policy(), false, NOW, &[]);
+        assert!(matches!(next, Next::Failed(_)), "{content}: {next:?}");
+    }
+    let pods = json!({ "Ipv4Prefixes": [{ "Ipv4Prefix": "198.51.100.0/28" }] });
+    assert!(super::instance::check(&pods, &site.policy()).is_err());
+}
+
+#[test]
+fn without_an_answer_only_what_was_never_begun_has_failed() {
+    let site = site(&json!({}));
+    let task = task(&site, "one", &contain("web1"));
+    for reply in [failed("Unable to locate credentials"), wrote("[]"), wrote("")] {
+        let act = |begun| converse(|r| task.act(&site.policy(), begun, NOW, r), |_| reply.clone());
+        assert!(matches!((act(false), act(true)), (Next::Failed(_), Next::Unknown(_))));
+        assert_ne!(converse(|r| task.undo(None, r), |_| reply.clone()), Next::Done(()));
+    }
+}
+
+#[test]
+fn the_shipped_playbooks_say_in_their_plan_that_nothing_lapses() {
+    let quarantine = include_str!("../../../../../deploy/playbooks/quarantine-instance.json");
+    let denial = include_str!("../../../../../deploy/playbooks/deny-in-vpc.json");
+    for (text, name, value) in [
+        (quarantine, "__host__", "web1"),
+        (denial, "__address__", "203.0.113.7"),
+        (denial, "__address__", "2001:db8::7"),
+    ] {
+        let report = crate::check::check(text);
+        assert!(report.problems.is_empty(), "{:?}", report.problems);
+        let (playbook, values) = (report.accepted().unwrap(), [(name.into(), value.into())].into());
+        let (id, approve) = ("run".into(), [].into());
+        let start = Start { id, playbook, values, approve, lookup: &|_, _| None };
+        let (_, effects) = Run::start(NOW, start).unwrap();
+        let Effect::Do(order) = &effects[0] else { panic!("{effects:?}") };
+        let plan = tasks(order, &site(&json!({})), NOW).unwrap()[0].to_string();
+        assert!(plan.contains(value) && plan.contains("until it is undone"), "{plan}");
+    }
+}

@@ -1,0 +1,149 @@
+//! A VPC in moto, on the loopback of a namespace that leads nowhere.
+
+use crate::actions::tests::{Namespace, run, wrote};
+use crate::actions::{Reply, Request};
+use serde_json::{Value, json};
+use std::cell::RefCell;
+use std::io::{BufRead, BufReader, Write};
+use std::process::{Child, ChildStdout, Command, Stdio};
+
+pub const ENDPOINT: &str = "http://127.0.0.1:5000";
+
+/// Runs a program with nothing of the user's AWS, and with the Python that has moto.
+const BARE: &str = r#"exec env -i HOME=/nonexistent \
+  PATH="$(dirname "$(readlink -f "$(command -v moto_server)")"):$PATH" \
+  AWS_ACCESS_KEY_ID=testing AWS_SECRET_ACCESS_KEY=testing AWS_EC2_METADATA_DISABLED=true \
+  MOTO_EC2_LOAD_DEFAULT_AMIS=false PYTHONWARNINGS=ignore "$@""#;
+
+pub struct Moto {
+    child: RefCell<(Child, BufReader<ChildStdout>)>,
+    namespace: Namespace,
+}
+
+impl Moto {
+    pub fn new() -> Option<Self> {
+        let namespace = Namespace::with("moto_server")?;
+        run(&namespace.argv(&["ip", "link", "set", "lo", "up"]), "");
+        let argv = namespace.argv(&["sh", "-c", BARE, "sh", "python3", "-c"]);
+        let mut command = Command::new(&argv[0]);
+        command.args(&argv[1..]).arg(include_str!("cloud.py"));
+        let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+        let mut says = BufReader::new(child.stdout.take().unwrap());
+        let is_ready = says.read_line(&mut String::new()).unwrap() > 0;
+        if !is_ready {
+            eprintln!("skipped: Python lacks moto's server or awscli");
+        }
+        is_ready.then_some(Self { child: RefCell::new((child, says)), namespace })
+    }
+
+    /// Performs a request as a node does, by a process of its own.
+    pub fn spawn(&self, request: &Request) -> Reply {
+        let Request::Program { argv, .. } = request else { panic!("{request}") };
+        assert!(argv.contains(&format!("--endpoint-url={ENDPOINT}")));
+        run(&[self.namespace.argv(&["sh", "-c", BARE, "sh"]), argv.clone()].concat(), "")
+    }
+
+    /// Performs a request by the CLI that is loaded, and without waiting.
+    pub fn perform(&self, request: &Request) -> Reply {
+        let Request::Program { argv, .. } = request else { panic!("{request}") };
+        if argv[0] == "sleep" { wrote("") } else { self.cli(&argv[1..]) }
+    }
+
+    fn cli(&self, arguments: &[String]) -> Reply {
+        assert!(arguments.contains(&format!("--endpoint-url={ENDPOINT}")));
+        let (child, says) = &mut *self.child.borrow_mut();
+        writeln!(child.stdin.as_mut().unwrap(), "{}", json!(arguments)).unwrap();
+        serde_json::from_str(&says.lines().next().unwrap().unwrap()).unwrap()
+    }
+
+    /// What a person gets for `aws ec2 LINE`.
+    pub fn ec2(&self, line: &str) -> Value {
+        let line = format!("--region=eu-central-1 --endpoint-url={ENDPOINT} ec2 {line}");
+        let reply = self.cli(&line.split(' ').map(String::from).collect::<Vec<_>>());
+        assert_eq!(reply.refusal(), None, "{line}");
+        serde_json::from_str(reply.text()).unwrap_or_default()
+    }
+
+    /// One text of that.
+    pub fn id(&self, line: &str, query: &str) -> String {
+        self.ec2(&format!("{line} --query {query}")).as_str().unwrap().to_owned()
+    }
+}
+
+impl Drop for Moto {
+    fn drop(&mut self) {
+        let (child, _) = self.child.get_mut();
+        let _ = child.kill();
+        let _ = child.wait();
+    }
+}
+
+/// A VPC with the instance `web1`, which has two interfaces with different groups.
+pub struct Cloud {
+    pub moto: Moto,
+    pub subnet: String,
+    pub acl: String,
+    pub quarantine: String,
+    /// A group that no interface has.
+    pub spare: String,
+    pub instance: String,
+    pub interfaces: [String; 2],
+}
+
+impl Cloud {
+    pub fn new() -> Option<Self> {
+        let moto = Moto::new()?;
+        let vpc = moto.id("create-vpc --cidr-block 10.0.0.0/16", "Vpc.VpcId");
+        let line = format!("create-subnet --vpc-id {vpc} --cidr-block 10.0.1.0/24");
+        let subnet = moto.id(&line, "Subnet.SubnetId");
+        let line = format!("describe-network-acls --filters Name=vpc-id,Values={vpc}");
+        let acl = moto.id(&line, "NetworkAcls[0].NetworkAclId");
+        let [quarantine, spare, web, admin] = ["quarantine", "spare", "web", "admin"].map(|name| {
+            let line = format!("--vpc-id {vpc} --group-name {name} --description {name}");
+            moto.id(&format!("create-security-group {line}"), "GroupId")
+        });
+        moto.ec2(&format!(
+            "revoke-security-group-egress --group-id {quarantine} \
+             --ip-permissions IpProtocol=-1,IpRanges=[{{CidrIp=0.0.0.0/0}}]"
+        ));
+        let interfaces = [(5, format!("{web} {admin}")), (6, admin)].map(|(host, groups)| {
+            let line = format!(
+                "create-network-interface --subnet-id {subnet} --groups {groups} \
+                 --private-ip-address 10.0.1.{host}"
+            );
+            moto.id(&line, "NetworkInterface.NetworkInterfaceId")
+        });
+        let [first, second] = &interfaces;
+        let line = format!(
+            "run-instances --image-id ami-12345678 --network-interfaces \
+             DeviceIndex=0,NetworkInterfaceId={first} DeviceIndex=1,NetworkInterfaceId={second} \
+             --tag-specifications ResourceType=instance,Tags=[{{Key=Name,Value=web1}}]"
+        );
+        let instance = moto.id(&line, "Instances[0].InstanceId");
+        Some(Self { moto, subnet, acl, quarantine, spare, instance, interfaces })
+    }
+
+    /// Something of each interface.
+    pub fn of_interfaces(&self, query: &str) -> Value {
+        self.moto.ec2(&format!(
+            "describe-network-interfaces --network-interface-ids {} \
+             --query NetworkInterfaces[*].{query}",
+            self.interfaces.join(" ")
+        ))
+    }
+
+    /// Something of the ACL.
+    pub fn of_acl(&self, query: &str) -> Value {
+        let line = format!("--network-acl-ids {} --query NetworkAcls[0].{query}", self.acl);
+        self.moto.ec2(&format!("describe-network-acls {line}"))
+    }
+
+    pub fn groups(&self) -> Value {
+        self.of_interfaces("sort(Groups[].GroupId)")
+    }
+
+    /// All that responses change.
+    pub fn state(&self) -> [Value; 2] {
+        [self.of_interfaces("[sort(Groups[].GroupId),TagSet]"), self.of_acl("[Entries,Tags]")]
+    }
+}
