@@ -81,6 +81,22 @@ pub struct Replay {
 pub enum Sample {
     /// Drops the traffic of an address at the site's firewalls, for an hour
     BlockAddress,
+    /// Puts an instance of EC2 in quarantine, until that is undone
+    QuarantineInstance,
+    /// Denies an address by a network ACL of AWS, until that is undone
+    DenyInVpc,
+}
+
+impl Sample {
+    const fn text(self) -> &'static str {
+        match self {
+            Self::BlockAddress => include_str!("../deploy/playbooks/block-address.json"),
+            Self::QuarantineInstance => {
+                include_str!("../deploy/playbooks/quarantine-instance.json")
+            }
+            Self::DenyInVpc => include_str!("../deploy/playbooks/deny-in-vpc.json"),
+        }
+    }
 }
 
 #[derive(Args)]
@@ -112,8 +128,8 @@ pub fn run(what: &Playbook) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
         match what {
             Playbook::Check(it) => check(it),
-            Playbook::Sample { name: Sample::BlockAddress } => {
-                print!("{}", include_str!("../deploy/playbooks/block-address.json"));
+            Playbook::Sample { name } => {
+                print!("{}", name.text());
                 Ok(ExitCode::SUCCESS)
             }
             Playbook::Replay(it) => replay(it).await,
