@@ -1,0 +1,170 @@
+//! What can be said of models in use: how far events have drifted from them, which features their
+//! scores rest on, and how they do on what analysts labelled.
+
+use crate::evaluation::metrics::Confusion;
+use crate::gate::{PROOF, Pairs};
+use crate::preparing::{examples, parted};
+use crate::recent::{Recent, UNUSUAL, block};
+use crate::scoring::answers;
+use crate::training::encoded;
+use detection::block::Block;
+use detection::bundle::{Bundle, ClassModels};
+use detection::calibration::Budget;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use threat::{Classification, EventClass, Label};
+
+/// The share of unusual rows from which events have drifted. One in a hundred is as it should be,
+/// and nights and weekends make a few times that.
+const DRIFTED: f64 = 0.05;
+
+/// The highest scores that features are weighed by.
+const EXPLAINED: usize = 200;
+
+/// What is seen of one class.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Insight {
+    /// Which.
+    pub class: EventClass,
+    /// The latest rows, which it is seen in.
+    pub rows: usize,
+    /// The share of them that scores as one in a hundred should.
+    pub unusual: f32,
+    /// That is proven to be far too many.
+    pub drifted: bool,
+    /// The most important first.
+    pub features: Vec<Feature>,
+}
+
+/// What is seen of one feature.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Feature {
+    /// Its name.
+    pub name: String,
+    /// Its share in what raises the highest scores; all add up to 1.
+    pub importance: f32,
+    /// Kolmogorov and Smirnov's distance between the latest rows and the earlier ones, 0 to 1.
+    pub distance: f32,
+    /// Its p-value with each entity as one observation, after Benjamini and Hochberg's correction.
+    pub p_value: f32,
+}
+
+/// What is seen of each class that has models and rows.
+pub fn insights(bundle: &Bundle, recent: &Recent, budget: &Budget) -> Vec<Insight> {
+    let one = |(&class, models): (&EventClass, &ClassModels)| {
+        let rows = recent.rows(class, false);
+        let (earlier, later) = parted(&rows);
+        let earlier: Vec<_> =
+            earlier.iter().copied().step_by(earlier.len().checked_div(later.len())?).collect();
+        let latest = block(class, later).filter(|rows| models.encoder.fits(&rows.schema))?;
+        let scores: Vec<f32> =
+            answers(Some(models), &latest, budget).iter().map(|it| it.score).collect();
+        let mut unusual = Pairs::default();
+        for (row, score) in later.iter().zip(&scores) {
+            unusual.add(row.entity, row.time, f64::from(*score >= UNUSUAL));
+        }
+        let blocks = [&block(class, &earlier)?, &latest].map(|rows| encoded(rows, &models.encoder));
+        Some(Insight {
+            class,
+            rows: later.len(),
+            unusual: scores.iter().filter(|s| **s >= UNUSUAL).count() as f32 / scores.len() as f32,
+            drifted: unusual.above(DRIFTED) >= PROOF * bundle.classes.len() as f64,
+            features: features(&blocks, &importance(models, &blocks[1], &scores)),
+        })
+    };
+    bundle.classes.iter().filter_map(one).collect()
+}
+
+fn importance(models: &ClassModels, rows: &Block, scores: &[f32]) -> Vec<f32> {
+    let mut highest: Vec<usize> = (0..rows.len()).collect();
+    highest.sort_by(|a, b| scores[*b].total_cmp(&scores[*a]));
+    let mut shares = vec![0.0; rows.schema.width()];
+    for row in highest.into_iter().take(EXPLAINED) {
+        for (_, model, _) in &models.models {
+            let mut raising = model.explain(rows, row).contributions;
+            raising.retain(|(_, by)| *by > 0.0);
+            let sum: f32 = raising.iter().map(|(_, by)| by).sum();
+            raising.into_iter().for_each(|(column, by)| shares[column] += by / sum);
+        }
+    }
+    let sum = shares.iter().sum::<f32>().max(f32::MIN_POSITIVE);
+    shares.into_iter().map(|share| share / sum).collect()
+}
+
+fn features(blocks: &[Block; 2], importance: &[f32]) -> Vec<Feature> {
+    let [m, n] = blocks.each_ref().map(|it| it.entity.iter().collect::<BTreeSet<_>>().len() as f32);
+    let feature = |(column, &importance): (usize, &f32)| {
+        let distance = distance(blocks.each_ref().map(|it| it.encoded.column(column).to_vec()));
+        let p_value = 2.0 * (-2.0 * distance.powi(2) * m * n / (m + n)).exp();
+        Feature { name: blocks[0].schema.column(column).into(), importance, distance, p_value }
+    };
+    let mut all: Vec<Feature> = importance.iter().enumerate().map(feature).collect();
+    all.sort_by(|a, b| a.p_value.total_cmp(&b.p_value));
+    let mut least = 1f32;
+    for (rank, feature) in all.iter_mut().enumerate().rev() {
+        least = least.min(feature.p_value * importance.len() as f32 / (rank + 1) as f32);
+        feature.p_value = least;
+    }
+    all.sort_by(|a, b| b.importance.total_cmp(&a.importance));
+    all
+}
+
+fn distance(mut sides: [Vec<f32>; 2]) -> f32 {
+    sides.iter_mut().for_each(|side| side.sort_by(f32::total_cmp));
+    let up_to =
+        |side: &[f32], x| side.partition_point(|value| value <= x) as f32 / side.len() as f32;
+    sides
+        .iter()
+        .flatten()
+        .map(|x| (up_to(&sides[0], x) - up_to(&sides[1], x)).abs())
+        .fold(0.0, f32::max)
+}
+
+/// How many of some labelled findings the models raise.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Raised {
+    /// So many.
+    pub raised: usize,
+    /// Of so many.
+    pub of: usize,
+    /// The 95% interval of that share.
+    pub interval: (f64, f64),
+}
+
+/// How models without rules do on findings with this label that are later than all they learnt.
+pub fn raised(bundle: &Bundle, labels: &[Label], said: Classification, budget: &Budget) -> Raised {
+    let raises = |label: &Label| {
+        let classes = bundle.classes.iter().filter_map(|(&class, models)| {
+            let rows = examples(label, class);
+            let later: Vec<_> = rows.iter().filter(|row| row.time > models.window.1).collect();
+            later.first()?;
+            Some(answers(Some(models), &block(class, &later)?, budget).iter().any(|it| it.threat))
+        });
+        classes.max()
+    };
+    let all: Vec<bool> =
+        labels.iter().filter(|it| it.classification == said).filter_map(raises).collect();
+    let (raised, of) = (all.iter().filter(|is| **is).count(), all.len());
+    Raised { raised, of, interval: Confusion::wilson(raised, of) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::cycle::tests::{BUDGET, CLASS, cycle, day};
+
+    #[test]
+    fn drift_is_found_with_its_features_and_not_where_there_is_none() {
+        let bundle = cycle(&day(1, usize::MAX), None, &[]).1.unwrap();
+        let seen = |seed, changes| insights(&bundle, &day(seed, changes), &BUDGET).remove(0);
+        let moved = |it: &Insight| it.features.iter().filter(|it| it.p_value < 0.05).count();
+        let changed = seen(2, 2_250);
+        assert!(changed.drifted);
+        assert_eq!(moved(&changed), bundle.classes[&CLASS].schema.numeric.len());
+        assert!((changed.features.iter().map(|it| it.importance).sum::<f32>() - 1.0).abs() < 1e-3);
+        let steady = (3..103).map(|seed| seen(seed, usize::MAX));
+        assert_eq!(steady.filter(|it| it.drifted || moved(it) > 0).count(), 0);
+    }
+}

@@ -1,0 +1,251 @@
+//! The rows of the last days, to learn from and to try models on.
+//!
+//! Of each class and day, the rows with the least hashes are kept. That is an even sample whatever
+//! the order, an event that comes twice is in it once, and the samples of several nodes join to
+//! the one that a single node would have taken. False alarms are too rare to be in such a sample,
+//! so the rows that scored high have one of their own.
+
+use detection::block::{Block, History};
+use detection::ensemble::REPEAT_LIMIT;
+use detection::explain::replay;
+use detection::features::{FeatureBatch, schemas};
+use ndarray::Array2;
+use serde::{Deserialize, Serialize};
+use std::collections::btree_map::Entry;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+use threat::entropy::mix64;
+use threat::{EntityId, EventClass, Replay, Text, Timestamp, Verdict, codec};
+
+/// Days that are kept: a whole week, and one to try models on.
+pub const DAYS: usize = 8;
+
+/// Rows of a class and day: all days together are as many as a training takes.
+pub const DAY_ROWS: usize = 4_096;
+
+/// Unusual rows of a class and day: all, of some hundred thousand events.
+const UNUSUAL_ROWS: usize = 2_048;
+
+/// The score from which a row is unusual: one benign event in a hundred has it.
+pub const UNUSUAL: f32 = 2.0;
+
+/// Bytes of an entity's name that are kept: enough to know it again.
+const NAME_BYTES: usize = 40;
+
+/// Seconds of a day.
+pub const DAY: f64 = 86_400.0;
+
+/// Version of a sample's bytes.
+const FORMAT: u8 = 1;
+
+/// An event as models see it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Row {
+    /// Whom it is about.
+    pub entity: EntityId,
+    /// The same for people.
+    pub name: Text,
+    /// When it happened.
+    pub time: Timestamp,
+    /// Its features.
+    pub inputs: Replay,
+}
+
+/// What names a sample.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Shelf {
+    /// The class of its events.
+    pub class: EventClass,
+    /// It has those that scored high, alarms too; else any but alarms.
+    pub unusual: bool,
+    /// Days since 1970.
+    pub day: i64,
+}
+
+/// Rows by their hash.
+type Rows = BTreeMap<u64, Arc<Row>>;
+
+/// All samples. A clone shares their rows.
+#[derive(Clone, Debug, Default)]
+pub struct Recent {
+    shelves: BTreeMap<Shelf, Arc<Rows>>,
+    changed: BTreeSet<Shelf>,
+}
+
+impl Recent {
+    /// Takes judged rows, but for those that a rule matched, and those of a clock that is far
+    /// ahead: they would push all true days out.
+    pub fn see(&mut self, features: &FeatureBatch, verdicts: &[Verdict], now: Timestamp) {
+        for (class, block, places) in &features.blocks {
+            for (at, &place) in places.iter().enumerate() {
+                let (verdict, time) = (&verdicts[place as usize], block.time[at]);
+                if !verdict.rules.is_empty() || time.since(now) > DAY {
+                    continue;
+                }
+                let entity = block.entity[at];
+                let hash = mix64(verdict.inputs ^ mix64(entity.0 ^ time.micros() as u64));
+                let row = || {
+                    let name = features.batch.events[verdict.event as usize].entity().to_string();
+                    let name = name[..name.floor_char_boundary(NAME_BYTES)].into();
+                    Row { entity, name, time, inputs: replay(block, at) }
+                };
+                let shelf =
+                    Shelf { class: *class, unusual: false, day: time.hour().div_euclid(24) };
+                if !verdict.threat {
+                    self.put(shelf, hash, row);
+                }
+                // No models make an alarm of what is repeated so often.
+                let is_news = features.repeats[place as usize] < REPEAT_LIMIT;
+                if is_news && (verdict.threat || verdict.score >= UNUSUAL) {
+                    self.put(Shelf { unusual: true, ..shelf }, hash, row);
+                }
+            }
+        }
+    }
+
+    pub(crate) fn put(&mut self, shelf: Shelf, hash: u64, row: impl FnOnce() -> Row) {
+        let room = if shelf.unusual { UNUSUAL_ROWS } else { DAY_ROWS };
+        if let Entry::Vacant(new) = self.shelves.entry(shelf) {
+            new.insert(Arc::default());
+            let oldest = self.days(shelf.class, shelf.unusual).rev().nth(DAYS).map(|(at, _)| *at);
+            if let Some(oldest) = oldest {
+                self.shelves.remove(&oldest);
+                self.changed.remove(&oldest);
+            }
+        }
+        let Some(rows) = self.shelves.get_mut(&shelf) else { return };
+        if rows.len() >= room && rows.last_key_value().is_some_and(|(last, _)| hash >= *last) {
+            return;
+        }
+        let rows = Arc::make_mut(rows);
+        rows.insert(hash, Arc::new(row()));
+        if rows.len() > room {
+            rows.pop_last();
+        }
+        self.changed.insert(shelf);
+    }
+
+    fn days(
+        &self,
+        class: EventClass,
+        unusual: bool,
+    ) -> impl DoubleEndedIterator<Item = (&Shelf, &Arc<Rows>)> {
+        let shelf = |day| Shelf { class, unusual, day };
+        self.shelves.range(shelf(i64::MIN)..=shelf(i64::MAX))
+    }
+
+    /// The samples that there are.
+    pub fn shelves(&self) -> Vec<Shelf> {
+        self.shelves.keys().copied().collect()
+    }
+
+    /// The classes that there are rows of.
+    pub fn classes(&self) -> BTreeSet<EventClass> {
+        self.shelves.keys().map(|shelf| shelf.class).collect()
+    }
+
+    /// The samples that changed since this was last asked.
+    pub fn take_changed(&mut self) -> BTreeSet<Shelf> {
+        std::mem::take(&mut self.changed)
+    }
+
+    /// The rows of a class in the order of time.
+    pub fn rows(&self, class: EventClass, unusual: bool) -> Vec<&Row> {
+        let days = self.days(class, unusual);
+        let mut rows: Vec<&Row> =
+            days.flat_map(|(_, rows)| rows.values().map(|row| &**row)).collect();
+        rows.sort_by_key(|row| row.time);
+        rows
+    }
+
+    /// About how many events of a class there were up to a time: the greatest hash of a full sample
+    /// says what share of its day it is.
+    pub fn events(&self, class: EventClass, until: Timestamp) -> u64 {
+        let of_day = |(_, rows): (_, &Arc<Rows>)| {
+            let last = rows.last_key_value().filter(|_| rows.len() >= DAY_ROWS);
+            let share = last.map_or(1.0, |(hash, _)| *hash as f64 / u64::MAX as f64);
+            rows.values().filter(|row| row.time <= until).count() as f64 / share
+        };
+        self.days(class, false).map(of_day).sum::<f64>() as u64
+    }
+
+    /// A sample, for a disk or another node.
+    pub fn encode(&self, shelf: Shelf) -> Option<Vec<u8>> {
+        let rows: Vec<(u64, &Row)> =
+            self.shelves.get(&shelf)?.iter().map(|(hash, row)| (*hash, &**row)).collect();
+        codec::encode(FORMAT, &(shelf, schemas::of(shelf.class).hash(), rows)).ok()
+    }
+
+    /// Joins such a sample. One of a release with other features adds nothing.
+    ///
+    /// # Errors
+    /// When the bytes are no sample.
+    pub fn join(&mut self, bytes: &[u8]) -> Result<(), codec::Error> {
+        let (shelf, schema, rows): (Shelf, [u8; 32], Vec<(u64, Row)>) =
+            codec::decode(FORMAT, bytes)?;
+        if schema == schemas::of(shelf.class).hash() {
+            rows.into_iter().for_each(|(hash, row)| self.put(shelf, hash, || row));
+        }
+        Ok(())
+    }
+}
+
+/// Rows as a block without encoding; nothing if one has other columns than its class.
+pub(crate) fn block(class: EventClass, rows: &[&Row]) -> Option<Block> {
+    let schema = Arc::new(schemas::of(class));
+    let numeric = rows.iter().flat_map(|row| &row.inputs.numeric).copied().collect();
+    let kinds = rows.iter().flat_map(|row| &row.inputs.categories).copied().collect();
+    let history = |row: &&Row| {
+        let mut history = History::default();
+        for token in &row.inputs.history {
+            history.push(*token);
+        }
+        history
+    };
+    Some(Block {
+        raw: Array2::from_shape_vec((rows.len(), schema.numeric.len()), numeric).ok()?,
+        categories: Array2::from_shape_vec((rows.len(), schema.categories.len()), kinds).ok()?,
+        encoded: Array2::zeros((rows.len(), 0)),
+        entity: rows.iter().map(|row| row.entity).collect(),
+        token: rows.iter().map(|row| row.inputs.token).collect(),
+        history: rows.iter().map(history).collect(),
+        time: rows.iter().map(|row| row.time).collect(),
+        schema,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const CLASS: EventClass = EventClass::Dns;
+
+    fn of(numbers: impl Iterator<Item = u64>) -> Recent {
+        let mut recent = Recent::default();
+        for n in numbers {
+            let (time, inputs) = (Timestamp::from_micros(n as i64), Replay::default());
+            let shelf = Shelf { class: CLASS, unusual: false, day: n as i64 / 10_000 };
+            recent.put(shelf, mix64(n), || Row {
+                entity: EntityId(n),
+                name: "".into(),
+                time,
+                inputs,
+            });
+        }
+        recent
+    }
+
+    #[test]
+    fn samples_of_nodes_join_to_that_of_one_which_saw_everything() {
+        let whole = of(0..100_000);
+        let mut one = of((0..100_000).rev().filter(|n| n % 3 != 0));
+        let other = of((0..100_000).filter(|n| n % 3 != 1));
+        for shelf in other.shelves() {
+            one.join(&other.encode(shelf).unwrap()).unwrap();
+        }
+        assert!(one.rows(CLASS, false) == whole.rows(CLASS, false));
+        assert_eq!(one.rows(CLASS, false).len(), DAYS * DAY_ROWS);
+        assert!(one.events(CLASS, Timestamp::from_micros(100_000)).abs_diff(80_000) < 2_000);
+        assert!(one.join(b"no sample").is_err());
+    }
+}

@@ -1,0 +1,36 @@
+//! The answers of one class's models for rows that are no batch of events.
+
+use detection::blend::{Answer, Tails};
+use detection::block::Block;
+use detection::bundle::ClassModels;
+use detection::calibration::Budget;
+use detection::detector::RowScore;
+use detection::ensemble::thresholds;
+use std::sync::Arc;
+use threat::DetectorKind;
+
+/// An answer for each row. Where there are no models, or too few vote, nothing is unusual.
+pub fn answers(models: Option<&ClassModels>, block: &Block, budget: &Budget) -> Vec<Answer> {
+    let silent = Answer { threat: false, score: 0.0 };
+    let Some(models) = models.filter(|models| models.encoder.fits(&block.schema)) else {
+        return vec![silent; block.len()];
+    };
+    let block = crate::training::encoded(block, &models.encoder);
+    let (mut all, mut scores) = (vec![Tails::default(); block.len()], Vec::new());
+    for (kind, model, calibrator) in &models.models {
+        if Arc::clone(model).scorer().score(&block, &mut scores).is_err() {
+            continue;
+        }
+        for (tails, score) in all.iter_mut().zip(&scores) {
+            match (kind, score) {
+                (_, RowScore::Abstain) => {}
+                (DetectorKind::Labelled, RowScore::Score(s)) => {
+                    tails.labelled = Some(calibrator.tail(*s))
+                }
+                (_, RowScore::Score(s)) => tails.voters.push((*kind, calibrator.tail(*s))),
+            }
+        }
+    }
+    let limits = thresholds(models, budget);
+    all.iter().map(|tails| models.ensemble.answer(tails, limits).unwrap_or(silent)).collect()
+}

@@ -1,0 +1,161 @@
+//! Looks for the best point of the unit cube in few trials: a Gaussian process with a Matérn 5/2
+//! kernel, and expected improvement. It models the ranks of results, so that neither their scale
+//! nor a trial that went badly wrong matters.
+
+use threat::entropy::Rng;
+
+/// Trials at random points, before there is anything to model.
+const RANDOM: usize = 8;
+
+/// Trials without a gain after which the search ends, though not before [`LEAST`] in all.
+const PATIENCE: usize = 12;
+const LEAST: usize = 15;
+
+/// Length scales and variances of noise, of which the likeliest are taken.
+const SCALES: [f64; 5] = [0.1, 0.2, 0.4, 0.8, 1.6];
+const NOISES: [f64; 3] = [0.001, 0.01, 0.1];
+
+/// Points among which the next trial is chosen; each fifth lies near the best so far.
+const CANDIDATES: usize = 500;
+
+/// The best point of at most so many trials, of which `first` is one. Nothing when a trial gives
+/// no result: the search is called off.
+pub fn maximise<const D: usize>(
+    first: [f64; D],
+    trials: usize,
+    seed: u64,
+    mut result: impl FnMut([f64; D]) -> Option<f64>,
+) -> Option<[f64; D]> {
+    let mut rng = Rng::fork(seed, "tuner");
+    let (mut points, mut results, mut best) = (Vec::new(), Vec::new(), 0);
+    for trial in 0..trials {
+        let point = match trial {
+            0 => first,
+            1..RANDOM => first.map(|_| rng.unit()),
+            _ if trial >= LEAST && trial > best + PATIENCE => break,
+            _ if trial % 4 == 3 => near(points[best], &mut rng),
+            _ => promising(&points, &results, best, &mut rng)?,
+        };
+        points.push(point);
+        results.push(result(point)?);
+        if results[trial] > results[best] {
+            best = trial;
+        }
+    }
+    Some(points.get(best).copied().unwrap_or(first))
+}
+
+fn near<const D: usize>(point: [f64; D], rng: &mut Rng) -> [f64; D] {
+    point.map(|x| (x + 0.1 * rng.normal()).clamp(0.0, 1.0))
+}
+
+/// A logistic law of this slope is within a hundredth of the normal one, and has closed forms.
+const SLOPE: f64 = 1.702;
+
+fn promising<const D: usize>(
+    points: &[[f64; D]],
+    results: &[f64],
+    best: usize,
+    rng: &mut Rng,
+) -> Option<[f64; D]> {
+    let score = |own: &f64| {
+        let count = |is: fn(&f64, &f64) -> bool| results.iter().filter(|r| is(r, own)).count();
+        let rank = (count(f64::lt) + count(f64::le)) as f64 / (2 * results.len()) as f64;
+        (rank / (1.0 - rank)).ln() / SLOPE
+    };
+    let scores: Vec<f64> = results.iter().map(score).collect();
+    let fits =
+        SCALES.iter().flat_map(|&s| NOISES.map(|noise| Process::fit(points, &scores, s, noise)));
+    let process = fits.max_by(|a, b| a.likelihood().total_cmp(&b.likelihood()))?;
+    let candidates = (0..CANDIDATES).map(|n| {
+        let point = if n % 5 == 0 { near(points[best], rng) } else { [(); D].map(|()| rng.unit()) };
+        (process.improvement(&point, scores[best]), point)
+    });
+    candidates.max_by(|a, b| a.0.total_cmp(&b.0)).map(|(_, point)| point)
+}
+
+struct Process<'a, const D: usize> {
+    points: &'a [[f64; D]],
+    scale: f64,
+    /// Rows of the Cholesky factor L of the points' covariance.
+    factor: Vec<Vec<f64>>,
+    /// L⁻¹ times the scores.
+    whitened: Vec<f64>,
+}
+
+impl<'a, const D: usize> Process<'a, D> {
+    fn fit(points: &'a [[f64; D]], scores: &[f64], scale: f64, noise: f64) -> Self {
+        let mut it = Self { points, scale, factor: Vec::new(), whitened: Vec::new() };
+        for point in points {
+            let mut row = it.project(point);
+            row.push((1.0 + noise - dot(&row, &row)).max(noise).sqrt());
+            it.factor.push(row);
+        }
+        it.whitened = it.solve(scores.iter().copied());
+        it
+    }
+
+    fn solve(&self, values: impl Iterator<Item = f64>) -> Vec<f64> {
+        let mut solved = Vec::new();
+        for (row, value) in self.factor.iter().zip(values) {
+            solved.push((value - dot(row, &solved)) / row[solved.len()]);
+        }
+        solved
+    }
+
+    fn project(&self, point: &[f64; D]) -> Vec<f64> {
+        self.solve(self.points.iter().map(|other| {
+            let square: f64 = point.iter().zip(other).map(|(a, b)| (a - b).powi(2)).sum();
+            let r = (5.0 * square).sqrt() / self.scale;
+            (1.0 + r + r * r / 3.0) * (-r).exp()
+        }))
+    }
+
+    fn likelihood(&self) -> f64 {
+        let spread: f64 = self.factor.iter().filter_map(|row| Some(row.last()?.ln())).sum();
+        -0.5 * dot(&self.whitened, &self.whitened) - spread
+    }
+
+    fn improvement(&self, point: &[f64; D], best: f64) -> f64 {
+        let projected = self.project(point);
+        let spread = (1.0 - dot(&projected, &projected)).max(1e-12).sqrt() / SLOPE;
+        let z = (dot(&projected, &self.whitened) - best) / spread;
+        spread * (z.max(0.0) + (-z.abs()).exp().ln_1p())
+    }
+}
+
+fn dot(a: &[f64], b: &[f64]) -> f64 {
+    a.iter().zip(b).map(|(a, b)| a * b).sum()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn it_comes_nearer_than_random_trials() {
+        let (mut tuned, mut random) = (0.0, 0.0);
+        for seed in 0..40 {
+            let mut rng = Rng::new(seed);
+            let peak = [(); 3].map(|()| rng.unit());
+            let bumpy =
+                |(x, at): (f64, f64)| (x - at).powi(2) + 0.02 * (9.0 * (x - at)).sin().powi(2);
+            let regret = |point: [f64; 3]| point.into_iter().zip(peak).map(bumpy).sum::<f64>();
+            tuned += regret(maximise([0.5; 3], 30, seed, |point| Some(-regret(point))).unwrap());
+            random += (0..30).map(|_| regret([(); 3].map(|()| rng.unit()))).fold(9.0, f64::min);
+        }
+        println!("regret {:.4}, by random trials {:.4}", tuned / 40.0, random / 40.0);
+        assert!(tuned < random / 2.0);
+    }
+
+    #[test]
+    fn without_a_gain_it_ends_early_where_it_began() {
+        let mut trials = 0;
+        let flat = |_| {
+            trials += 1;
+            Some(1.0)
+        };
+        assert_eq!((maximise([0.3], 30, 1, flat), trials), (Some([0.3]), LEAST));
+        assert_eq!(maximise([0.3], 30, 1, |_| None), None);
+    }
+}
