@@ -1,5 +1,7 @@
 //! `watchfire bundle`: rolls a bundle of models out to the nodes of a cluster.
 
+mod compare;
+
 use crate::asking::{Common, Output, print_json, say, say_one};
 use crate::exit;
 use anyhow::{Context, Result, bail};
@@ -26,6 +28,7 @@ Examples:
   watchfire train --output office.model last-month/
   watchfire bundle register office.model --auto   and roll it out as far as the evidence allows
   watchfire bundle list                           stages, evidence, and which node uses what
+  watchfire bundle compare 2 3 --on yesterday/    which incidents go away, and which come
   watchfire bundle canary 3 --region eu
   watchfire bundle activate 3 --plan              show the effect, change nothing
   watchfire bundle rollback 3
@@ -48,6 +51,8 @@ pub enum Bundle {
     Retire(Retire),
     /// List bundles with stage and evidence, and the bundle that each node uses
     List(Common),
+    /// Judge the same logs with two bundles, and show the incidents side by side
+    Compare(compare::Compare),
 }
 
 #[derive(Args)]
@@ -101,6 +106,7 @@ pub fn run(what: &Bundle) -> Result<ExitCode> {
         match what {
             Bundle::Register(it) => register(it).await,
             Bundle::List(common) => list(common).await,
+            Bundle::Compare(it) => compare::run(it).await,
             Bundle::Retire(it) => retire(it).await,
             Bundle::Canary(it) => step(&it.step, BundleStep::Canary(it.region.clone())).await,
             Bundle::Shadow(it) => step(it, BundleStep::Shadow).await,

@@ -30,6 +30,7 @@ mod given;
 mod indicators;
 mod join;
 mod label;
+mod learning;
 mod log;
 mod models;
 mod node;
@@ -147,6 +148,9 @@ enum Command {
     /// Publish response playbooks in a cluster, and activate versions of them
     #[command(subcommand)]
     Playbook(playbook::Playbook),
+    /// Show and steer how a cluster learns from labels and from what changes
+    #[command(subcommand)]
+    Learning(learning::Learning),
     /// Run playbooks for findings, answer what they ask, and undo what they did
     #[command(subcommand)]
     Respond(Box<respond::Respond>),
@@ -220,6 +224,7 @@ fn main() -> ExitCode {
         Command::Threats(what) => threats::run(&what),
         Command::Bundle(what) => bundle::run(&what),
         Command::Playbook(what) => playbook::run(&what),
+        Command::Learning(what) => learning::run(&what),
         Command::Respond(what) => respond::run(&what),
         Command::Region(what) => region::run(&what),
         Command::Workload(what) => workload::run(&what),

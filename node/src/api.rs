@@ -23,6 +23,7 @@ mod guard;
 mod health;
 mod hub;
 mod issuer;
+mod learning;
 pub mod limits;
 mod logs;
 mod members;
@@ -458,6 +459,12 @@ fn described(in_cluster: bool, simulates: bool) -> OpenApiRouter<Arc<Shared>> {
 
 fn responses() -> OpenApiRouter<Arc<Shared>> {
     OpenApiRouter::new()
+        .routes(routes!(learning::model_status, learning::post_model_status))
+        .routes(routes!(learning::feature_importance))
+        .routes(routes!(learning::drift_detection))
+        .routes(routes!(learning::retraining))
+        .routes(routes!(learning::steer_learning))
+        .routes(routes!(learning::custom_scoring))
         .routes(routes!(responses::runs, responses::begin_run))
         .routes(routes!(responses::proposals))
         .routes(routes!(responses::plan))

@@ -11,6 +11,7 @@
 //! │     └─ detectors ── forest, sequence, bayes, neighbours, users, labelled
 //! ├─ response        (nodes of a cluster)
 //! │  └─ forecaster
+//! ├─ learning        (nodes of a cluster) ── sampler, trainer
 //! ├─ dealer          (nodes of a cluster)
 //! └─ edge            (nodes of a cluster)
 //!    ├─ api
@@ -105,6 +106,9 @@ pub const SERVICES: [&str; 10] = [
     "checkpoints",
 ];
 
+/// What is in the branch `learning`, in this order.
+pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
+
 /// What is in the branch `edge`, in this order.
 pub const EDGE: [&str; 6] = ["api", "notify", "syslog", "nats", "responses", "selector"];
 
@@ -126,6 +130,8 @@ pub const RESPONSE: Policy = Policy {
 pub struct Around {
     /// What it does with other nodes: [`SERVICES`].
     pub cluster: Vec<Service>,
+    /// Makes new models: [`LEARNING`].
+    pub learning: [Service; LEARNING.len()],
     /// Deals events to the shards.
     pub dealer: Service,
     /// Answers people and programs, and tells them what is found: [`EDGE`].
@@ -215,6 +221,7 @@ pub fn declared(shards: usize, in_cluster: bool) -> Spec {
             Spec::supervisor("cluster", CLUSTER, SERVICES.map(Spec::worker)),
             detection,
             Spec::supervisor("response", RESPONSE, [Spec::worker("forecaster")]),
+            Spec::supervisor("learning", RESPONSE, LEARNING.map(Spec::worker)),
             Spec::worker("dealer"),
             Spec::supervisor("edge", RESPONSE, EDGE.map(Spec::worker)),
         ],
@@ -318,14 +325,15 @@ pub fn start_all(
         };
         let response = parts.forecasts.clone().map(|forecasts| response(forecasts, &parts));
         let (cluster, others) = around
-            .map(|Around { cluster, dealer, edge }| {
-                let cluster = Child::supervisor("cluster", CLUSTER, move || {
-                    cluster.iter().map(Service::child).collect()
-                });
-                let edge = Child::supervisor("edge", RESPONSE, move || {
-                    edge.iter().map(Service::child).collect()
-                });
-                (cluster, [dealer.child(), edge])
+            .map(|Around { cluster, learning, dealer, edge }| {
+                let branch = |name, policy, all: Vec<Service>| {
+                    Child::supervisor(name, policy, move || {
+                        all.iter().map(Service::child).collect()
+                    })
+                };
+                let learning = branch("learning", RESPONSE, learning.into());
+                let edge = branch("edge", RESPONSE, edge.into());
+                (branch("cluster", CLUSTER, cluster), [learning, dealer.child(), edge])
             })
             .unzip();
         // The last is stopped first: what is judged until then has somebody who takes it.

@@ -17,6 +17,7 @@ mod frame;
 mod graph;
 mod incident;
 mod inspect;
+mod learning;
 mod live;
 mod look;
 mod map;

@@ -32,7 +32,7 @@ pub use hours::history;
 pub use split::{Portion, Route, messages, parts, split};
 pub use view::{ClusterView, Owner, Peer};
 
-use crate::assembly::{Around, EDGE, Forecasts, Parts, References, start_all};
+use crate::assembly::{Around, EDGE, Forecasts, LEARNING, Parts, References, start_all};
 use crate::explanation::{Depth, explain};
 use crate::host::output::Output;
 use crate::traces::Traces;
@@ -98,6 +98,8 @@ pub struct Needs {
     pub traces: Traces,
     /// What else the node does with others, for its tree of actors.
     pub services: Vec<Service>,
+    /// Makes new models.
+    pub learning: [Service; LEARNING.len()],
     /// Answers people and programs, and tells them what is found.
     pub edge: [Service; EDGE.len()],
     /// How often what detection remembers of entities is taken and sent on.
@@ -120,9 +122,8 @@ impl DataPath {
     /// When an actor gives up or the disk fails: the node has to end.
     pub fn run(self: Arc<Self>, needs: Needs) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
-            let Needs { mut parts, store, output, fabric, view, threats, services, edge, .. } =
-                needs;
-            let Needs { checkpoint_every, processor_time, traces, .. } = needs;
+            let Needs { mut parts, store, output, fabric, view, threats, services, .. } = needs;
+            let Needs { checkpoint_every, processor_time, traces, learning, edge, .. } = needs;
             let (threads, forecaster) = (parts.threads, Inbox::new());
             let checkpoints = Arc::new(Checkpoints::open(Arc::clone(&store), threads)?);
             let ((judged, placed), (taken, carried)) =
@@ -166,6 +167,7 @@ impl DataPath {
                 cluster: services.into_iter().chain([copies, carrying]).collect(),
                 dealer: Service::once("dealer", Box::pin(async { Ok(dealing.await?) }))
                     .showing(engine.waiting()),
+                learning,
                 edge,
             };
             let started = start_all(parts, actors, Some(around)).await;

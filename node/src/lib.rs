@@ -31,6 +31,7 @@ pub mod renewal;
 pub mod report;
 pub mod reporting;
 pub mod responding;
+pub mod retraining;
 pub mod rollout;
 pub mod rules;
 pub mod run;

@@ -17,6 +17,7 @@ mod flags;
 mod forecasts;
 mod health;
 mod hours;
+mod learning;
 mod logs;
 mod members;
 mod notify;
@@ -29,6 +30,7 @@ mod survey;
 mod threats;
 mod workloads;
 
+pub use self::learning::Steering;
 pub use access::{Made, Noted, find_pass, pass, set};
 pub use asking::{Answers, Cluster, Node};
 pub use bundles::{BundleStep, Rollouts};

@@ -29,6 +29,7 @@ pub use documents::Given;
 
 use crate::host::documents::is_private;
 use crate::responding::{self, Responses};
+use crate::retraining::Retraining;
 use crate::sinks::Sinks;
 use actors::detection::models::ModelHost;
 use actors::detection::watch::Watch;
@@ -73,6 +74,8 @@ pub struct Needs {
     pub sinks: Arc<Sinks>,
     /// Answers about runs of playbooks.
     pub responses: Arc<Responses>,
+    /// Keeps rows, and answers about learning.
+    pub retraining: Arc<Retraining>,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
@@ -125,18 +128,19 @@ impl Rollout {
     pub fn begin(&self, needs: Needs) -> Arc<dyn Watch> {
         let (clock, host) = (Arc::clone(&needs.clock), needs.host.clone());
         let shadowing = Arc::new(Shadowing::new(needs.budget, clock, host));
+        let watches: [Arc<dyn Watch>; 2] = [shadowing.clone(), needs.retraining.clone()];
         let core = Core {
             blobs: Blobs::new(Arc::clone(&needs.store)),
             held: Mutex::default(),
             using: Mutex::default(),
-            shadowing: Arc::clone(&shadowing),
+            shadowing,
             heard: Mutex::default(),
             fetched: Notify::new(),
             needs,
         };
         // It begins once.
         let _ = self.core.set(core);
-        shadowing
+        Arc::new(watches)
     }
 
     /// Follows what is agreed on, and leads rollouts while this node does, for as long as it is
@@ -207,31 +211,27 @@ impl Rollout {
             ModelRequest::Give { name, .. } => Some(format!("GiveDocument {name}")),
             _ => None,
         };
-        if ask == ModelRequest::Sinks && caller.lane == Lane::Control {
-            return match serde_json::from_slice(behind) {
-                Ok(ask) => {
-                    let said = core.needs.sinks.answer(caller, ask).await;
-                    told(&ModelResponse::Sinks, &serde_json::to_vec(&said).unwrap_or_default())
-                }
-                Err(error) => refused(format!("not a message: {error}")),
-            };
-        }
-        if ask == ModelRequest::Responses && caller.lane == Lane::Control {
-            return about_responses(core, caller, behind).await;
-        }
         if let ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. } = ask {
             let for_nodes = caller.lane == Lane::Bulk;
             let is_known = |log: &ControlLog| {
-                is_document(log, &hash, for_nodes) || for_nodes && is_model_or_playbook(log, &hash)
+                is_document(log, &hash, for_nodes)
+                    || for_nodes && is_playbook(log, &hash)
+                    || (for_nodes || may(Resource::Bundles).is_ok()) && is_bundle(log, &hash)
             };
             return match core.needs.view.read(is_known) {
                 Some(true) => core.blobs.answer(ask).await,
                 _ if for_nodes => told(&ModelResponse::NotHere, &[]),
-                _ => refused("models and playbooks are asked for by nodes".into()),
+                _ => refused("playbooks are for nodes, models also for who may change them".into()),
             };
         }
         if caller.lane != Lane::Control {
             return refused("that is not asked here".into());
+        }
+        match ask {
+            ModelRequest::Sinks => return about_sinks(core, caller, behind).await,
+            ModelRequest::Responses => return about_responses(core, caller, behind).await,
+            ModelRequest::Learning => return about_learning(core, caller, behind).await,
+            _ => {}
         }
         let said = self.done(core, caller, ask, behind).await;
         let said = said.unwrap_or_else(ModelResponse::Refused);
@@ -283,8 +283,26 @@ impl Rollout {
             ModelRequest::Has(_)
             | ModelRequest::Piece { .. }
             | ModelRequest::Sinks
+            | ModelRequest::Learning
             | ModelRequest::Responses => Ok(ModelResponse::NotHere),
         }
+    }
+}
+
+async fn about_sinks(core: &Core, caller: &Caller, behind: &[u8]) -> Vec<u8> {
+    match serde_json::from_slice(behind) {
+        Ok(ask) => {
+            let said = core.needs.sinks.answer(caller, ask).await;
+            told(&ModelResponse::Sinks, &serde_json::to_vec(&said).unwrap_or_default())
+        }
+        Err(error) => told(&ModelResponse::Refused(format!("not a message: {error}")), &[]),
+    }
+}
+
+async fn about_learning(core: &Core, caller: &Caller, behind: &[u8]) -> Vec<u8> {
+    match core.needs.retraining.answer(caller, behind).await {
+        Ok(said) => told(&ModelResponse::Learning, &said),
+        Err(error) => told(&ModelResponse::Refused(error.to_string()), &[]),
     }
 }
 
@@ -320,11 +338,12 @@ fn is_document(log: &ControlLog, hash: &Hash, for_nodes: bool) -> bool {
     all.any(|(name, document)| document.hash == *hash && (for_nodes || !is_private(name)))
 }
 
-/// Whether the control log names a bundle or playbook by this hash.
-fn is_model_or_playbook(log: &ControlLog, hash: &Hash) -> bool {
-    let bundles = log.bundles().all().values().map(|b| &b.hash);
-    let playbooks = log.playbooks().all().values().flat_map(|p| p.versions.values());
-    bundles.chain(playbooks).any(|known| known == hash)
+fn is_bundle(log: &ControlLog, hash: &Hash) -> bool {
+    log.bundles().all().values().any(|bundle| bundle.hash == *hash)
+}
+
+fn is_playbook(log: &ControlLog, hash: &Hash) -> bool {
+    log.playbooks().all().values().flat_map(|it| it.versions.values()).any(|known| known == hash)
 }
 
 #[cfg(test)]

@@ -51,8 +51,22 @@ fn read(node: u16, path: &str, shown: &str) -> String {
     told.split_once("\r\n\r\n").unwrap().1.to_owned()
 }
 
+/// Signs in by the link that `up` printed; the header of that session.
+pub fn admin(at: &Path, first: u16) -> String {
+    let link = until("a link", || {
+        let said = std::fs::read_to_string(at.join("up.out")).unwrap();
+        let (_, link) = said.split_once("/sign-in#")?;
+        Some(link.lines().next()?.to_owned()).filter(|_| link.contains('\n'))
+    });
+    let sent = json!({ "link": link });
+    let (status, head, me) = ask(first, "POST /api/v1/sessions", "X: 1", &sent).unwrap();
+    assert_eq!((status, &me["role"]), (201, &json!("admin")), "{head}");
+    let cookie = head.split("set-cookie: ").nth(1).unwrap().split(';').next().unwrap();
+    format!("Cookie: {cookie}")
+}
+
 /// Ends a node as a power cut does.
-fn kill(at: &Path, node: &str) {
+pub fn kill(at: &Path, node: &str) {
     for id in processes(at, node) {
         let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
         assert!(killed.success());
@@ -76,16 +90,7 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
     let at = folder.path();
     let first = ports(32);
     let _up = Up::start(at, first, &[]);
-    let link = until("a link", || {
-        let said = std::fs::read_to_string(at.join("up.out")).unwrap();
-        let (_, link) = said.split_once("/sign-in#")?;
-        Some(link.lines().next()?.to_owned()).filter(|_| link.contains('\n'))
-    });
-    let sent = json!({ "link": link });
-    let (status, head, me) = ask(first, "POST /api/v1/sessions", "X: 1", &sent).unwrap();
-    assert_eq!((status, &me["role"]), (201, &json!("admin")), "{head}");
-    let cookie = head.split("set-cookie: ").nth(1).unwrap().split(';').next().unwrap();
-    let cookie = format!("Cookie: {cookie}");
+    let cookie = admin(at, first);
 
     // Whoever is known to one node is soon known to all.
     let (second, third) = (first + 1, first + 2);

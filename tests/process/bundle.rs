@@ -19,19 +19,19 @@ const PLAYBOOK: &str = r#"{
   "workflow": { "start--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ad": { "type": "start" } }
 }"#;
 
-fn run(at: &Path, arguments: &[&str]) -> Result<String, String> {
+pub fn run(at: &Path, arguments: &[&str]) -> Result<String, String> {
     let output = watchfire(at).args(arguments).output().unwrap();
     let said = text(&output.stdout);
     if output.status.success() { Ok(said) } else { Err(said + &text(&output.stderr)) }
 }
 
-fn list(at: &Path) -> Value {
+pub fn list(at: &Path) -> Value {
     let output = watchfire(at).args(["bundle", "list", "--output", "json"]).output().unwrap();
     serde_json::from_slice(&output.stdout).unwrap_or_default()
 }
 
 /// What each node uses.
-fn uses(at: &Path) -> Vec<Option<u64>> {
+pub fn uses(at: &Path) -> Vec<Option<u64>> {
     let list = list(at);
     let nodes = list["nodes"].as_object().cloned().unwrap_or_default();
     nodes.values().map(|n| n["uses"].as_u64()).collect()

@@ -25,6 +25,7 @@ mod joining;
 mod kills;
 mod known;
 mod label;
+mod learning;
 mod nodes;
 mod notify;
 mod outlook;

@@ -16,6 +16,7 @@ mod draw;
 mod hosts;
 mod label;
 mod login;
+pub mod month;
 mod names;
 mod net;
 pub mod record;

@@ -19,3 +19,10 @@ pub struct Nobody;
 impl Watch for Nobody {
     fn decided(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 }
+
+/// Several look, one after the other.
+impl<const N: usize> Watch for [Arc<dyn Watch>; N] {
+    fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
+        self.iter().for_each(|watch| watch.decided(features, verdicts, took));
+    }
+}

@@ -32,6 +32,9 @@ pub fn is_auto_flag(name: &str) -> bool {
     name.starts_with(AUTO)
 }
 
+/// What the names of the flags begin with that steer learning and tell what it did.
+pub const LEARNING: &str = "learning.";
+
 /// The machine. A new leader begins with an empty one: watching begins anew then.
 #[derive(Clone, Debug)]
 pub struct Controller {

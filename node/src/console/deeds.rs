@@ -110,6 +110,7 @@ pub async fn act(
         "except" => except(&field),
         "unexcept" => unexcept(field("id")),
         "playbook" => playbook(&field),
+        "learning" => learning(&field),
         "respond" => respond(&field),
         "notify" => notify(&field),
         "end-order" => order(field("region"), None, field("reason")),
@@ -313,6 +314,18 @@ fn respond<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     };
     let path = format!("/api/v1/responses{path}");
     Ok((vec![Deed { method, path, body }], words, Vec::new()))
+}
+
+/// Runs a cycle of learning, or changes what learning may do.
+fn learning<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
+    let act = field("act").ok_or("say what learning is to do")?;
+    let (method, path, body, words) = match &**act {
+        "run" => ("POST", "/api/ml/retraining", Value::Null, "A cycle is asked for".into()),
+        mode => {
+            ("PATCH", "/api/v1/learning", json!({ "mode": mode }), format!("Learning is {mode}"))
+        }
+    };
+    Ok((vec![Deed { method, path: path.into(), body }], words, Vec::new()))
 }
 
 /// Makes a version of a playbook the active one.

@@ -3,7 +3,7 @@
 
 use super::cluster::reason;
 use super::look::{bar, empty, failed, fresh};
-use super::{Ask, Part, Sheet};
+use super::{Ask, Part, Sheet, learning};
 use crate::api::Shared;
 use crate::operations::{BundleStep, Rollouts};
 use crate::report::words::{cut, number, plural, visible};
@@ -46,13 +46,9 @@ pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
         right.insert(0, evidence(*version, all, &heard, now));
         right.push(steps(ask, *version, bundle, all));
     }
-    Sheet {
-        title: "Models".into(),
-        class: "models",
-        head: head(all, trial),
-        left: vec![bundles(all, chosen.map(|(version, _)| *version), &heard, now)],
-        right,
-    }
+    let mut left = vec![bundles(all, chosen.map(|(version, _)| *version), &heard, now)];
+    left.extend(learning::parts(api, ask).await);
+    Sheet { title: "Models".into(), class: "models", head: head(all, trial), left, right }
 }
 
 fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
@@ -74,8 +70,8 @@ fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
                 (Some(_), None) => { "It is compared with what nodes learned themselves. If it \
                     does clearly \
                                       worse, it is rolled back by itself." }
-                (None, _) => { "A bundle that all nodes share is made by " code { "watchfire train"
-                    }
+                (None, _) => { "A bundle that all nodes share is learnt, or made by "
+                    code { "watchfire train" }
                     " and registered by " code { "watchfire bundle register FILE" } "." }
             } }
         } }

@@ -15,7 +15,7 @@ mod view;
 use super::ledger::ledger_name;
 use super::message::Durability;
 use super::*;
-use crate::assembly::EDGE;
+use crate::assembly::{EDGE, LEARNING};
 use crate::host::{ReadError, SystemClock};
 use crate::sending::{Sending, Sent};
 use crate::traces::Traces;
@@ -167,6 +167,7 @@ impl World {
             view,
             threats: shared,
             services: Vec::new(),
+            learning: LEARNING.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
             edge: EDGE.map(|name| Service::new(name, |_| Box::pin(std::future::pending()))),
             checkpoint_every: every,
             processor_time: || Duration::from_secs(1),

@@ -24,6 +24,7 @@ pub mod part;
 pub mod paths;
 pub mod performing;
 pub mod read;
+pub mod recent;
 pub mod segment;
 pub mod sent;
 mod siblings;

@@ -28,6 +28,19 @@ pub fn stand_back() {
     let _denied = fs::write("/proc/self/oom_score_adj", "1000");
 }
 
+/// Puts this thread, and those that it starts, behind all others: on Linux each has a priority of
+/// its own.
+pub fn give_way() {
+    if cfg!(target_os = "linux") {
+        let _denied = rustix::process::nice(19);
+    }
+}
+
+/// Leaves the processor to others, on a thread that is no runtime's.
+pub fn rest(time: Duration) {
+    std::thread::sleep(time);
+}
+
 /// Free bytes on the disk with a folder, for who is not root; nothing where the host does not tell.
 pub fn room(folder: &Path) -> Option<u64> {
     let disk = rustix::fs::statvfs(folder).ok()?;

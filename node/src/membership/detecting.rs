@@ -19,6 +19,7 @@ use crate::operations::Cluster;
 use crate::recorder::{self, Bundles};
 use crate::renewal::Renewal;
 use crate::responding::{self, Responses};
+use crate::retraining::{self, Retraining};
 use crate::rollout;
 use crate::rules::Rules;
 use crate::run::{LIVE_PATIENCE, shards};
@@ -71,6 +72,7 @@ pub fn detect<'a>(
         let view: Arc<dyn datapath::ClusterView> = Arc::new(cluster_view(&running.member));
         let sinks = sinks(config, running, &view, &clock);
         let responses = responses(config, running, &view, &clock);
+        let retraining = retraining(config, running, &models, &clock);
         let watch = running.models.begin(rollout::Needs {
             store: Arc::clone(&store),
             fabric: Arc::clone(&running.fabric),
@@ -81,6 +83,7 @@ pub fn detect<'a>(
             given: rollout::Given::new(Documents::open(&config.data), Arc::clone(&rules)),
             sinks: Arc::clone(&sinks),
             responses: Arc::clone(&responses),
+            retraining: Arc::clone(&retraining),
             clock: Arc::clone(&clock),
         });
         let parts = Parts {
@@ -106,14 +109,7 @@ pub fn detect<'a>(
         };
         let teacher = Arc::new(teaching(running, &store, &view, &parts)).service();
         let health = Arc::new(health(config, running));
-        let logs = Followed {
-            fabric: Arc::clone(&running.fabric),
-            address: running.member.me().address.clone(),
-            notes: config.data.join("sent"),
-            paths: config.logs.iter().map(|logs| logs.path.clone()).collect(),
-            durability: Durability::Region,
-        };
-        let own = [teacher, health.service(), logs.service()];
+        let own = [teacher, health.service(), logs(config, running).service()];
         let needs = Needs {
             parts,
             output: output(config, &store)?,
@@ -123,6 +119,7 @@ pub fn detect<'a>(
             threats: Arc::clone(running.member.replication()),
             traces: running.traces.clone(),
             services: services(&running.member, &running.models, &running.steward, own),
+            learning: retraining.services(),
             edge: edge(config, running, &sinks, &responses),
             checkpoint_every: datapath::limits::CHECKPOINT_EVERY,
             processor_time: usage::processor_time,
@@ -193,6 +190,36 @@ fn responses(
         }),
         clock: Arc::clone(clock),
     })
+}
+
+fn retraining(
+    config: &NodeConfig,
+    running: &Running,
+    host: &ModelHost,
+    clock: &Arc<dyn Clock>,
+) -> Arc<Retraining> {
+    Retraining::new(retraining::Needs {
+        fabric: Arc::clone(&running.fabric),
+        view: running.member.view(),
+        me: running.member.me().clone(),
+        cluster: Arc::new(cluster_view(&running.member)),
+        threats: Arc::clone(running.member.replication()),
+        store: Arc::clone(&running.events),
+        data: config.data.clone(),
+        host: host.clone(),
+        budget: config.detection.budget,
+        clock: Arc::clone(clock),
+    })
+}
+
+fn logs(config: &NodeConfig, running: &Running) -> Followed {
+    Followed {
+        fabric: Arc::clone(&running.fabric),
+        address: running.member.me().address.clone(),
+        notes: config.data.join("sent"),
+        paths: config.logs.iter().map(|logs| logs.path.clone()).collect(),
+        durability: Durability::Region,
+    }
 }
 
 fn teaching(

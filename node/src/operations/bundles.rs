@@ -142,6 +142,19 @@ impl Cluster {
         .await
     }
 
+    /// The bytes of a bundle, for who may change bundles.
+    ///
+    /// # Errors
+    /// [`Error::Unknown`], [`Error::Declined`], [`Error::NoAnswer`].
+    pub async fn bundle(&self, version: u64) -> Result<Vec<u8>, Error> {
+        let hash = blake3::Hash::from_hex(&self.rollouts().await?.bundle(version)?.hash);
+        let hash = hash.map_err(|error| Error::Declined(error.to_string()))?.into();
+        self.hand(|address| {
+            Box::pin(async move { asking::pull(&self.fabric, &address, hash).await })
+        })
+        .await
+    }
+
     /// Uploads something to the first node that answers.
     pub(super) async fn hand<'a, T>(
         &'a self,

@@ -3,8 +3,8 @@
 use super::limits::PIECE_BYTES;
 use super::message::{self, ModelRequest, ModelResponse, Standing, decode, encode};
 use crate::host::cluster_files::random;
-use crate::responding;
 use crate::sinks::message::{Ask, Said};
+use crate::{responding, retraining};
 use cluster::BoxFuture;
 use cluster::control;
 use cluster::fabric::Fabric;
@@ -207,6 +207,21 @@ pub fn responses<'a>(
             }
             (other, _) => Err(Error::Refused(format!("{other:?}"))),
         }
+    })
+}
+
+/// Asks the node at an address about learning.
+///
+/// # Errors
+/// Any [`Error`].
+pub fn learning<'a>(
+    fabric: &'a Fabric,
+    address: &'a str,
+    asked: &'a retraining::message::Ask,
+) -> BoxFuture<'a, Result<Vec<u8>, Error>> {
+    Box::pin(async move {
+        let asked = serde_json::to_vec(asked).map_err(|error| Error::Refused(error.to_string()))?;
+        Ok(ask_for_bytes(fabric, address, &ModelRequest::Learning, &asked).await?.1)
     })
 }
 

@@ -67,6 +67,8 @@ pub enum ModelRequest {
     Sinks,
     /// Something about runs of playbooks, which follows ([`crate::responding::message`]).
     Responses,
+    /// Something about learning, which follows ([`crate::retraining::message`]).
+    Learning,
 }
 
 /// A response about bundles or playbooks.
@@ -94,6 +96,8 @@ pub enum ModelResponse {
     Sinks,
     /// What it says to [`ModelRequest::Responses`], which follows.
     Responses,
+    /// What it says to [`ModelRequest::Learning`], which follows.
+    Learning,
 }
 
 /// A document as a node has it.

@@ -9,6 +9,7 @@ use crate::host::documents::{Documents, RULES, folder, pack};
 use crate::host::performing::Machine;
 use crate::membership::cluster_view;
 use crate::responding::{self, Responses};
+use crate::retraining;
 use crate::rules::Rules;
 use crate::sinks;
 use crate::sinks::config::Config;
@@ -160,6 +161,7 @@ impl World {
                 data: path.clone(),
                 clock: Arc::new(SystemClock::start()),
             }),
+            retraining: retraining(&member, (&fabric, &store), &path, &host),
             responses: responses(&member, &store, &path),
             clock: Arc::new(SystemClock::start()),
         });
@@ -179,6 +181,26 @@ fn responses(member: &Member, store: &Arc<Store>, path: &Path) -> Arc<Responses>
         threats: Arc::clone(member.replication()),
         changed: responding::Changed::new(1),
         outside: Arc::new(Machine { store: Arc::clone(store), data: path.to_owned() }),
+        clock: Arc::new(SystemClock::start()),
+    })
+}
+
+fn retraining(
+    member: &Member,
+    (fabric, store): (&Arc<Fabric>, &Arc<Store>),
+    path: &std::path::Path,
+    host: &ModelHost,
+) -> Arc<Retraining> {
+    Retraining::new(retraining::Needs {
+        fabric: Arc::clone(fabric),
+        view: member.view(),
+        me: member.me().clone(),
+        cluster: Arc::new(cluster_view(member)),
+        threats: Arc::clone(member.replication()),
+        store: Arc::clone(store),
+        data: path.to_owned(),
+        host: host.clone(),
+        budget: Budget::PerMillion(10.0),
         clock: Arc::new(SystemClock::start()),
     })
 }

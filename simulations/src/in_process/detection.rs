@@ -23,7 +23,7 @@ use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::rules::RuleSet;
 
-use node::assembly::{EDGE, Parts};
+use node::assembly::{EDGE, LEARNING, Parts};
 use node::datapath::{ClusterView, DataPath, Needs};
 use node::membership::{cluster_view, services};
 use node::responding::{self, Responses};
@@ -144,6 +144,7 @@ impl Detecting {
                 traces: Traces::default(),
                 // Nobody rolls out models here, or asks for actors.
                 services: services(member, &Arc::default(), &Arc::default(), nobody()),
+                learning: LEARNING.map(idle),
                 edge,
                 checkpoint_every: self.checkpoint_every,
                 processor_time: || Duration::ZERO,

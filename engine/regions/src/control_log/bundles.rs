@@ -237,10 +237,17 @@ impl Bundles {
         }
     }
 
+    /// Whether nobody uses a bundle, and no rollback leads to it.
+    pub fn is_spare(&self, version: u64) -> bool {
+        let is_used =
+            |it: &Bundle| matches!(it.stage, Stage::Shadow | Stage::Canary(_) | Stage::Active);
+        !self.former.contains(&version) && !self.all.get(&version).is_some_and(is_used)
+    }
+
     pub(super) fn retire(&mut self, version: u64) -> Answer {
-        let former = self.former.contains(&version);
+        let is_spare = self.is_spare(version);
         let bundle = self.get(version)?;
-        if former || matches!(bundle.stage, Stage::Shadow | Stage::Canary(_) | Stage::Active) {
+        if !is_spare {
             return Err(Refusal::Stage { version, stage: bundle.stage.clone() });
         }
         self.all.remove(&version);

@@ -1,0 +1,90 @@
+//! The connections of a month in which an organisation changes, and is attacked twice.
+
+use super::{Body, Error, Record, Scenario, Traffic};
+use std::net::IpAddr;
+use threat::Timestamp;
+use threat::entropy::Rng;
+
+/// Monday, 2 March 2026.
+pub const START: Timestamp = Timestamp::from_micros(1_772_409_600_000_000);
+
+/// Its days.
+pub const DAYS: u32 = 30;
+
+const DAY: f64 = 86_400.0;
+
+/// The day, from 1, on which each thing begins.
+const OFFICE: u32 = 8;
+const APPLICATION: u32 = 15;
+const ATTACKS: [(u32, &str); 2] = [(11, "scan"), (25, "exfiltration")];
+
+/// What happens on a day, in words.
+pub fn news(day: u32) -> Option<String> {
+    match day {
+        OFFICE => Some("a second office opens, behind a slow link".into()),
+        APPLICATION => Some("a new application comes into use".into()),
+        _ => ATTACKS.iter().find(|it| it.0 == day).map(|(_, kind)| format!("an attack: {kind}")),
+    }
+}
+
+/// When a day begins.
+pub fn morning(day: u32) -> Timestamp {
+    START.plus_secs(f64::from(day - 1) * DAY)
+}
+
+/// All connections in the order of time. Those of attacks have their campaign.
+///
+/// # Errors
+/// None that a seed could cause.
+pub fn connections(seed: u64) -> Result<impl Iterator<Item = Record>, Error> {
+    let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
+    let office = |seed, from: u32, campaigns| {
+        let (start, duration) = (morning(from), f64::from(DAYS + 1 - from) * DAY);
+        let size = Scenario { hosts: 36, users: 18, rate: 3.0, ..Scenario::default() };
+        let all = Traffic::new(&Scenario { seed, start, duration, campaigns, ..size })?;
+        Ok::<_, Error>(all.filter(|record| matches!(record.body, Body::Conn(_))))
+    };
+    let mut first =
+        office(seed, 1, ATTACKS.iter().map(attack).collect::<Result<_, _>>()?)?.peekable();
+    let mut second = office(!seed, OFFICE, Vec::new())?.filter_map(far_away).peekable();
+    let both = std::iter::from_fn(move || {
+        let next = first.peek()?.time;
+        second.next_if(|record| record.time < next).or_else(|| first.next())
+    });
+    let mut rng = Rng::fork(seed, "application");
+    Ok(both.map(move |record| with_application(record, &mut rng)))
+}
+
+/// The last two numbers of an address inside that is no server's.
+fn desk(address: IpAddr) -> Option<[u8; 2]> {
+    let IpAddr::V4(address) = address else { return None };
+    let [10, _, network @ 1..=255, host] = address.octets() else { return None };
+    Some([network, host])
+}
+
+/// The second office has desks of its own, and the servers of the first.
+fn far_away(mut record: Record) -> Option<Record> {
+    let Body::Conn(conn) = &mut record.body else { return None };
+    let [network, host] = desk(conn.id.orig)?;
+    conn.id.orig = [10, 30, network, host].into();
+    conn.duration = conn.duration.map(|seconds| seconds * 1.5 + 0.18);
+    Some(record)
+}
+
+/// Some of what desks did on the web goes to a new server, to which they upload.
+fn with_application(mut record: Record, rng: &mut Rng) -> Record {
+    if let Body::Conn(conn) = &mut record.body
+        && record.time >= morning(APPLICATION)
+        && record.campaign.is_none()
+        && conn.id.resp_port == 443
+        && desk(conn.id.orig).is_some()
+        && rng.chance(0.15)
+    {
+        (conn.id.resp, conn.id.resp_port) = ([10, 20, 0, 120].into(), 873);
+        conn.service = Some("rsync");
+        std::mem::swap(&mut conn.orig_bytes, &mut conn.resp_bytes);
+        std::mem::swap(&mut conn.orig_ip_bytes, &mut conn.resp_ip_bytes);
+        std::mem::swap(&mut conn.orig_packets, &mut conn.resp_packets);
+    }
+    record
+}
