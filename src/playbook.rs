@@ -34,6 +34,15 @@ pub enum Playbook {
     Check(Check),
     /// Try a playbook on past findings without effect: which it meets, and what it would do
     Replay(Replay),
+    /// Say which of two active playbooks succeeds more often, if their runs prove it
+    Compare {
+        /// Name of a playbook
+        a: String,
+        /// Name of another
+        b: String,
+        #[command(flatten)]
+        common: Common,
+    },
     /// Print a playbook to begin with
     Sample {
         /// Which
@@ -133,6 +142,7 @@ pub fn run(what: &Playbook) -> Result<ExitCode> {
                 Ok(ExitCode::SUCCESS)
             }
             Playbook::Replay(it) => replay(it).await,
+            Playbook::Compare { a, b, common } => compare([a, b], common).await,
             Playbook::Publish(it) => publish(it).await,
             Playbook::Activate(it) => activate(it).await,
             Playbook::List(common) => list(common).await,
@@ -196,6 +206,18 @@ async fn replay(it: &Replay) -> Result<ExitCode> {
              false. Nothing was done",
             all.met, all.findings, all.false_positives
         )
+    })?;
+    Ok(ExitCode::SUCCESS)
+}
+
+async fn compare(names: [&String; 2], common: &Common) -> Result<ExitCode> {
+    let arms = common.open()?.compare_playbooks(names.map(String::clone)).await?;
+    say(common.output, &json!({ "a": arms[0], "b": arms[1] }), || {
+        let all = || names.iter().zip(arms);
+        let lines = all()
+            .map(|(name, it)| format!("{name}: {} of {} runs succeeded\n", it.succeeded, it.runs));
+        let better = all().find(|(_, arm)| arm.better).map_or("neither", |(name, _)| name);
+        format!("{}{better} is proven better", lines.collect::<String>())
     })?;
     Ok(ExitCode::SUCCESS)
 }

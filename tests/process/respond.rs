@@ -223,4 +223,8 @@ fn an_allowed_playbook_begins_by_itself_once() {
     let told = site.run(&["respond", "list", "--output", "json"]);
     let told: Value = serde_json::from_str(&told).unwrap();
     assert_eq!(told["runs"].as_array().unwrap().len(), 1, "{told}");
+    until("its outcome is known", || {
+        let said = site.run(&["playbook", "compare", "block address", "block address"]);
+        said.contains("1 of 1 runs succeeded\nneither").then_some(())
+    });
 }

@@ -5,7 +5,7 @@ use super::{Cluster, Error, Outcome};
 use crate::host::web::secret;
 use crate::responding::config::NAME;
 use crate::responding::message::{
-    Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,
+    Arm, Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,
 };
 use crate::rollout::asking;
 use cluster::BoxFuture;
@@ -73,6 +73,17 @@ impl Cluster {
     pub async fn replay_playbook(&self, replay: Replay) -> Result<Replayed, Error> {
         match self.about_responses(&Ask::Replay(replay)).await? {
             Said::Replayed(replayed) => Ok(replayed),
+            other => unexpected(&other),
+        }
+    }
+
+    /// Which of two active playbooks succeeds more often.
+    ///
+    /// # Errors
+    /// [`Error::Declined`] when one is not active, [`Error::NoAnswer`].
+    pub async fn compare_playbooks(&self, names: [String; 2]) -> Result<[Arm; 2], Error> {
+        match self.about_responses(&Ask::Compare(names)).await? {
+            Said::Compared(arms) => Ok(arms),
             other => unexpected(&other),
         }
     }

@@ -71,8 +71,9 @@ impl Responses {
         let playbooks = self.playbooks().await;
         let wanted = config.automatic.iter().filter(|a| a.wants(record.class, record.gravity()));
         for automatic in wanted {
-            let Some(active) = playbooks.iter().find(|one| *one.name == *automatic.playbook) else {
-                tracing::warn!("playbook {:?} has no active version", automatic.playbook);
+            let name = automatic.arm(record.entity.id());
+            let Some(active) = playbooks.iter().find(|one| *one.name == *name) else {
+                tracing::warn!("playbook {name:?} has no active version");
                 continue;
             };
             self.begin_once(record.id, active, automatic.approval).await;

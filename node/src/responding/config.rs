@@ -5,7 +5,8 @@ use response::choice::Criticality;
 use response::safety::Entry;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
-use threat::{Severity, ThreatClass};
+use threat::entropy::mix64;
+use threat::{EntityId, Severity, ThreatClass};
 
 /// The document.
 pub const NAME: &str = "response.toml";
@@ -31,6 +32,9 @@ pub struct Config {
 pub struct Automatic {
     /// The name of the playbook. Its active version is run.
     pub playbook: String,
+    /// Another one, which half of all entities get in its place, to see which succeeds more often.
+    #[serde(default)]
+    pub against: Option<String>,
     /// For findings at least as severe: `medium`, `high` or `critical`.
     pub severity: String,
     /// For findings of these classes, such as `brute_force`; all without any.
@@ -91,6 +95,11 @@ impl Automatic {
         let known = [Severity::Medium, Severity::High, Severity::Critical];
         let found = Severity::parse(&self.severity).filter(|severity| known.contains(severity));
         found.ok_or_else(|| format!("{:?} is none of medium, high and critical", self.severity))
+    }
+
+    /// The playbook for an entity: always the same, so that neither gains by the other.
+    pub fn arm(&self, entity: EntityId) -> &str {
+        self.against.as_ref().filter(|_| mix64(entity.0) >> 63 == 1).unwrap_or(&self.playbook)
     }
 
     /// Whether it is for such a finding.

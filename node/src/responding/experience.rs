@@ -2,9 +2,12 @@
 
 use super::Responses;
 use super::kept::Kept;
-use regions::control_log::ControlLog;
+use super::message::Arm;
+use super::starting::named;
+use learning::gate::{Bet, PROOF};
 use response::choice::{Criticality, Experience, Outcome};
 use response::run;
+use std::collections::BTreeMap;
 use threat::{Text, ThreatClass, Timestamp};
 
 /// The format of a line.
@@ -32,14 +35,58 @@ fn read(line: &str) -> Option<Outcome> {
 }
 
 impl Responses {
+    fn outcomes(&self) -> Vec<Outcome> {
+        let lines = self.needs.view.read(|log| log.runs().outcomes().clone()).unwrap_or_default();
+        lines.iter().filter_map(|line| read(line)).collect()
+    }
+
     /// What is known of earlier runs.
     pub(super) fn experience(&self) -> Experience {
-        let lines = |log: &ControlLog| log.runs().outcomes().iter().cloned().collect::<Vec<_>>();
-        let lines = self.needs.view.read(lines).unwrap_or_default();
         let mut experience = Experience::default();
-        for outcome in lines.iter().filter_map(|line| read(line)) {
+        for outcome in self.outcomes() {
             experience.learn(outcome);
         }
         experience
+    }
+
+    /// Which of two playbooks succeeds more often.
+    pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[Arm; 2], String> {
+        let playbooks = self.playbooks().await;
+        // The last word on a run counts: it may have been undone after it succeeded.
+        let runs = self.outcomes().into_iter().map(|it| ((it.at, it.run.clone()), it));
+        let runs: BTreeMap<_, Outcome> = runs.collect();
+        let [a, b] = [named(&playbooks, a)?, named(&playbooks, b)?].map(|active| {
+            let own = runs.values().filter(|it| it.playbook == active.playbook.id);
+            own.map(|it| it.success).collect::<Vec<_>>()
+        });
+        Ok([arm(&a, &b), arm(&b, &a)])
+    }
+}
+
+/// The latest run of one is paired with the latest of the other, and so on back in time.
+fn arm(own: &[bool], other: &[bool]) -> Arm {
+    let mut bet = Bet::default();
+    for (own, other) in own.iter().rev().zip(other.iter().rev()) {
+        bet.add(f64::from(*own) - f64::from(*other));
+    }
+    let succeeded = own.iter().filter(|is| **is).count();
+    // Either could win by chance.
+    Arm { runs: own.len(), succeeded, better: bet.wealth() >= 2.0 * PROOF }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::config::Config;
+    use super::arm;
+
+    #[test]
+    fn each_arm_gets_half_and_a_few_runs_prove_nothing() {
+        let text = b"[[automatic]]\nplaybook = 'a'\nagainst = 'b'\nseverity = 'high'";
+        let both = &Config::read(text).unwrap().automatic[0];
+        let first = (0..1_000).filter(|n| both.arm(threat::EntityId(*n)) == "a").count();
+        assert!((450..550).contains(&first), "{first}");
+        let (good, poor) = ([true; 40], [true, false].repeat(20));
+        assert!(arm(&good, &poor).better && !arm(&poor, &good).better);
+        assert!(!arm(&good[..6], &poor).better);
     }
 }

@@ -18,6 +18,8 @@ pub enum Ask {
     Plan(Begin),
     /// What a playbook would have done about past findings.
     Replay(Replay),
+    /// Which of two active playbooks succeeds more often.
+    Compare([String; 2]),
     /// Run it. The person is believed if a node asks for them.
     Begin(Begin, String),
     /// Answer a question of a run.
@@ -51,6 +53,8 @@ pub enum Said {
     Plan(Plan),
     /// What would have been done.
     Replayed(Replayed),
+    /// How each of the two did.
+    Compared([Arm; 2]),
     /// The run that began.
     Begun(String),
     /// It is done.
@@ -297,4 +301,15 @@ pub struct Met {
     pub automatic: bool,
     /// What it would have done.
     pub plan: Plan,
+}
+
+/// How one of two playbooks did.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Arm {
+    /// Its runs for findings that have ended and are remembered.
+    pub runs: usize,
+    /// Those that succeeded.
+    pub succeeded: usize,
+    /// It is proven to succeed more often than the other.
+    pub better: bool,
 }

@@ -30,6 +30,7 @@ impl Responses {
             Ask::Show(id) => self.show(&id).map(|detail| Said::Run(Box::new(detail))),
             Ask::Propose(finding) => self.propose(&finding).await.map(Said::Proposals),
             Ask::Plan(begin) => self.plan(begin).await.map(Said::Plan),
+            Ask::Compare(names) => self.compare(&names).await.map(Said::Compared),
             Ask::Replay(replay) => self.replay(replay).await.map(Said::Replayed),
             Ask::Begin(begin, by) => self.begin(begin, &name(by)).await.map(Said::Begun),
             Ask::Answer { run, reply, by } => {

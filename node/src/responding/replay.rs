@@ -31,7 +31,8 @@ impl Responses {
         let seconds = f64::from(replay.days.unwrap_or(DAYS)) * 86_400.0;
         let candidate = Candidate::new(&playbook, now);
         let automatic = |record: &Record| {
-            let mut own = config.automatic.iter().filter(|one| one.playbook == playbook.name);
+            let mut own =
+                config.automatic.iter().filter(|one| one.arm(record.entity.id()) == playbook.name);
             own.find(|one| one.wants(record.class, record.gravity()))
         };
         let is_false =
