@@ -106,3 +106,17 @@ fn a_table_as_people_bring_it_is_measured_as_its_plain_form() {
     assert!(said.contains("features: row, bytes, packets, proto\n"), "{said}");
     assert!(said.contains("on 1 lines (first: line 9)"), "{said}");
 }
+
+#[test]
+fn labels_count_from_ten_attacks_on() {
+    let folder = folder();
+    for (attacks, used) in [(9, false), (10, true)] {
+        let labelled = table(attacks * 10, 1_000, true);
+        let train = table(900, 0, false) + labelled.split_once('\n').unwrap().1;
+        std::fs::write(folder.path().join("train.csv"), train).unwrap();
+        let done = evaluate(folder.path(), &["--label", "label"]);
+        assert!(done.status.success(), "{}", error(&done));
+        let scores = std::fs::read_to_string(folder.path().join("scores.csv")).unwrap();
+        assert_eq!(scores.contains(",labelled"), used, "{attacks}");
+    }
+}

@@ -16,6 +16,14 @@ use threat::mutants::{Mutant, is_live};
 /// keep such rows in order, too little to look like a difference.
 const ASIDE: f32 = 1e-3;
 
+/// The labelled detector's tail in the ranking at most: one benign row in two hundred. Benign
+/// traffic of a new kind can be as much like the labelled attacks as they are themselves, so among
+/// rows that are like them the voters rank. The least that cost nothing within training tables.
+const LABELS_RANK: f32 = 2.3;
+
+/// Its share in the ranking at most, so that the voters have one.
+const LABELS_RANK_SHARE: f32 = 0.9;
+
 /// How a class's tails become one answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Blend {
@@ -73,16 +81,16 @@ impl Tails {
 
     /// What decides, before calibration; `None` when fewer than two voted.
     pub fn decisive(&self, labels: f32) -> Option<f32> {
-        Some(self.with_labels(self.second()?, labels))
+        Some(self.with_labels(self.second()?, labels, f32::INFINITY))
     }
 
     fn ranking(&self, weights: &[(DetectorKind, f32)], labels: f32) -> Option<f32> {
-        Some(self.with_labels(self.mean(weights)?, labels))
+        Some(self.with_labels(self.mean(weights)?, labels.min(LABELS_RANK_SHARE), LABELS_RANK))
     }
 
-    fn with_labels(&self, tail: f32, labels: f32) -> f32 {
+    fn with_labels(&self, tail: f32, labels: f32, most: f32) -> f32 {
         match self.labelled {
-            Some(labelled) if labels > 0.0 => (1.0 - labels) * tail + labels * labelled,
+            Some(labelled) if labels > 0.0 => (1.0 - labels) * tail + labels * labelled.min(most),
             _ => tail,
         }
     }
@@ -203,6 +211,15 @@ mod tests {
                 prop_assert!(p.score <= q.score, "{p:?} {q:?}");
             }
         }
+    }
+
+    #[test]
+    fn labels_decide_and_among_rows_that_are_like_them_the_voters_rank() {
+        let blend = blend(1.0);
+        let limits = (blend.decision.score_at(3.0), 3.0);
+        let answer = |voters, like| blend.answer(&tails([voters; 3], Some(like)), limits).unwrap();
+        let (usual, odd) = (answer(0.5, 9.0), answer(3.0, 6.0));
+        assert!(usual.threat && odd.threat && odd.score > usual.score, "{usual:?} {odd:?}");
     }
 
     #[test]

@@ -117,7 +117,8 @@ impl Artifact {
         }
         let entry = CATALOGUE
             .iter()
-            .find(|e| e.kind == self.kind && e.format == self.format)
+            .find(|e| e.kind == self.kind && self.format <= e.format)
+            .filter(|_| self.bytes.first() == Some(&self.format))
             .ok_or(Error::Unknown { class, detector, format: self.format })?;
         let model = (entry.decode)(&self.bytes);
         let model = model.map_err(|source| Error::Model { class, detector, source })?;

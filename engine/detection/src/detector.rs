@@ -141,7 +141,7 @@ pub struct Entry {
     pub kind: DetectorKind,
     /// What it sees, in a sentence.
     pub summary: &'static str,
-    /// Version of its artifact's bytes.
+    /// The latest version of its artifact's bytes, which begin with theirs. It reads earlier ones.
     pub format: u8,
     /// How it learns.
     pub train: Train,

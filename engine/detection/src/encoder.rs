@@ -159,7 +159,7 @@ impl Encoder {
 }
 
 /// sign(x)·ln(1 + |x|) of a finite number.
-fn signed_log(x: f32) -> f64 {
+pub(crate) fn signed_log(x: f32) -> f64 {
     ln_from_one(1.0 + f64::from(x.abs())).copysign(f64::from(x))
 }
 

@@ -5,7 +5,8 @@
 //! attacks are held out by what they have in common: by entity where rows have one, by name where
 //! there are several, and by rows. The labelled detector gets the share in the answer with which
 //! most held-out attacks are found at the same rate of false alarms, which is none where labels do
-//! not hold. Test data has no part in it.
+//! not hold, and little where the voters see the attacks by themselves. Test data has no part in
+//! it.
 
 use crate::evaluation::metrics::Summary;
 use detection::blend::Tails;
@@ -17,9 +18,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::DetectorKind;
 
-/// Attack rows that must be left to learn from when a group is held out: with fewer, nothing can be
-/// said about whether labels hold, and they are not used.
-pub const TAUGHT_ATTACKS: usize = 100;
+/// Attack rows from which labels are used, and that must be left to learn from when entities are
+/// held out: with fewer, nothing can be said about whether labels hold.
+pub const TAUGHT_ATTACKS: usize = 10;
 
 /// Parts into which groups of attacks are dealt.
 const PARTS: usize = 3;
@@ -27,6 +28,13 @@ const PARTS: usize = 3;
 /// Shares of the labelled detector that are tried, the smallest first: of equally good ones it
 /// wins.
 const SHARES: [f32; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
+
+/// An attack whose decisive tail is under this is one that the voters do not see: one benign row in
+/// twenty is as odd.
+const SEEN_TAIL: f32 = 1.3;
+
+/// Labels may decide alone where the voters do not see this part of the attacks.
+const UNSEEN_PART: f32 = 0.3;
 
 /// Rows with their labels.
 #[derive(Clone, Debug)]
@@ -94,9 +102,16 @@ pub fn teach(voted: &Voted<'_>, seed: u64) -> Option<Taught> {
     let model = train(voted.learn, voted.attacks, seed)?;
     let of_held = scores(&model, voted.held)?;
     let calibrator = Calibrator::fit(&of_held).ok()?;
-    let share = share(voted, seed)?;
+    let share = share(voted, seed)?.min(needed(voted.of_attacks));
     let of_held = of_held.into_iter().map(|s| Some(calibrator.tail(s))).collect();
     Some(Taught { calibrator, share, of_held })
+}
+
+/// The share that labels get at most. Held-out rows show what labels gain, but not what they cost
+/// when benign traffic changes, so they count only as far as the voters need them.
+fn needed(attacks: &[Tails]) -> f32 {
+    let unseen = attacks.iter().filter(|t| t.second().is_none_or(|tail| tail < SEEN_TAIL)).count();
+    unseen as f32 / attacks.len() as f32 / UNSEEN_PART
 }
 
 /// The ways to deal the attacks into parts, each a part number for each attack.
@@ -107,7 +122,11 @@ fn schemes(voted: &Voted<'_>) -> Option<Vec<Vec<usize>>> {
     match by_entity.len() {
         // Rows of several entities, of which only one attacks: nothing says that labels hold.
         1 if known => return None,
-        n if n > 1 => return Some(vec![dealt(&by_entity, entities.len())]),
+        n if n > 1 => {
+            let parts = dealt(&by_entity, entities.len());
+            let left = |part| parts.iter().filter(|p| **p != part).count();
+            return (0..PARTS).all(|part| left(part) >= TAUGHT_ATTACKS).then(|| vec![parts]);
+        }
         _ => {}
     }
     let mut schemes = vec![(0..entities.len()).map(|r| r % PARTS).collect()];
@@ -144,9 +163,6 @@ fn share(voted: &Voted<'_>, seed: u64) -> Option<f32> {
         for &part in &used {
             let (out, kept): (Vec<usize>, Vec<usize>) =
                 (0..parts.len()).partition(|&row| parts[row] == part);
-            if kept.len() < TAUGHT_ATTACKS {
-                return None;
-            }
             let model = train(voted.learn, &voted.attacks.select(&kept), seed)?;
             let calm = scores(&model, voted.held)?;
             let loud = scores(&model, &voted.attacks.select(&out))?;
@@ -250,12 +266,24 @@ mod tests {
     }
 
     #[test]
+    fn labels_count_as_far_as_the_voters_miss_attacks() {
+        let said = |tail| Tails {
+            voters: vec![(DetectorKind::Forest, tail), (DetectorKind::Bayes, 9.0)],
+            labelled: None,
+        };
+        let of =
+            |unseen| needed(&[vec![said(0.4); unseen], vec![said(3.0); 100 - unseen]].concat());
+        assert!(of(0) == 0.0 && (of(6) - 0.2).abs() < 1e-6 && of(40) > 1.0);
+    }
+
+    #[test]
     fn labels_count_where_they_hold_and_only_there() {
         // The second entity's attacks are like the first's.
         assert!(share_of([6.0, 0.0], [6.0, 0.0], 150).unwrap() > 0.5);
         // They are on the other side of the benign rows: what one teaches misleads about the other.
         assert_eq!(share_of([6.0, 0.0], [-6.0, 0.0], 150), Some(0.0));
         // Too few are left to learn from when one entity is held out.
-        assert_eq!(share_of([6.0, 0.0], [6.0, 0.0], 60), None);
+        assert_eq!(share_of([6.0, 0.0], [6.0, 0.0], 9), None);
+        assert!(share_of([6.0, 0.0], [6.0, 0.0], 10).unwrap() > 0.0);
     }
 }

@@ -3,7 +3,6 @@
 use super::{Artifact, ClassModels, Error, Reference};
 use crate::blend::Blend;
 use crate::calibration::Calibrator;
-use crate::detectors::CATALOGUE;
 use crate::encoder::Encoder;
 use crate::schema::Schema;
 use serde::{Deserialize, Serialize};
@@ -30,7 +29,7 @@ impl ClassModels {
             let (class, detector) = (class.name(), kind.name());
             let bytes =
                 model.encode().map_err(|source| Error::Model { class, detector, source })?;
-            let format = CATALOGUE.iter().find(|e| e.kind == *kind).map(|e| e.format);
+            let format = bytes.first().copied();
             let artifact = Artifact {
                 kind: *kind,
                 format: format.ok_or(Error::Unknown { class, detector, format: 0 })?,

@@ -7,16 +7,22 @@
 //! the odds for an attack. Whether labels of one place hold in another is not known here: what its
 //! answer is worth is measured in training and weighed in the ensemble. Growing a tree is in
 //! `grow`.
+//!
+//! From few attacks, randomised trees (`random`) learn more. They read amounts by their logarithm
+//! and kinds by how rare they are among benign rows, and score from 0 to 1.
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
+use crate::encoder::{ln_from_one, signed_log};
 use crate::numbers::{share, value};
 use crate::observed::Observed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use threat::entropy::Rng;
 use threat::{DetectorKind, codec};
 
 mod grow;
+mod random;
 use grow::{Binned, Node, Tree};
 
 /// Trees: with the step below, the loss on held-out rows of the public tables had long levelled.
@@ -28,6 +34,13 @@ const STEP: f64 = 0.1;
 /// Attacks and benign rows needed: with fewer of either, splits fit single rows.
 pub const LABELLED_ROWS: usize = 10;
 
+/// Attacks from which trees are boosted. Within the public training tables randomised trees were
+/// ahead up to here; but they grow with every attack, and boosted ones do not.
+pub const BOOSTED_ATTACKS: usize = 1_000;
+
+/// Randomised trees: their mean moves in steps of under one percent.
+const RANDOM_TREES: usize = 150;
+
 /// Columns read at most: bounds an artifact and a row's cost.
 pub const LABELLED_COLUMNS: usize = 512;
 
@@ -38,17 +51,23 @@ const KIND_PRIOR: f64 = 10.0;
 /// Columns that a path names: those that moved the score most.
 const SHOWN: usize = 6;
 
-/// Version of the artifact's bytes.
+/// Version of the bytes of boosted trees, and of randomised ones.
 const FORMAT: u8 = 1;
+const RANDOM_FORMAT: u8 = 2;
 
 const NAME: &str = "labelled";
 
 /// This detector's line of the catalogue.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Labelled,
-    summary: "boosted trees: how much a row is like attacks that were labelled in training",
-    format: FORMAT,
-    train: Train::Labelled(|block, attack, _| Ok(Arc::new(Labelled::train(block, attack)?))),
+    summary: "trees: how much a row is like attacks that were labelled in training",
+    format: RANDOM_FORMAT,
+    train: Train::Labelled(|block, attack, options| {
+        Ok(Arc::new(match attack.iter().filter(|a| **a).count() {
+            ..BOOSTED_ATTACKS => Labelled::randomised(block, attack, options.seed)?,
+            _ => Labelled::train(block, attack)?,
+        }))
+    }),
     decode: |bytes| Ok(Arc::new(Labelled::decode(bytes)?)),
 };
 
@@ -57,13 +76,16 @@ pub const ENTRY: Entry = Entry {
 pub struct Labelled {
     /// Numeric columns; kinds follow them.
     numeric: usize,
-    /// Of each kind column: share of attacks by value, ascending by hash.
+    /// Of each kind column: what the trees read of each value, ascending by hash.
     kinds: Vec<Vec<(u64, f32)>>,
-    /// Share of attacks in all rows: stands for a value never seen.
+    /// What they read of a value never seen.
     usual: f32,
     /// Log odds before any tree.
     start: f64,
     trees: Vec<Tree>,
+    /// The trees are randomised ones. The version of the bytes says so.
+    #[serde(skip)]
+    random: bool,
 }
 
 fn invalid(reason: &str) -> Error {
@@ -74,6 +96,19 @@ fn probability(odds: f64) -> f64 {
     1.0 / (1.0 + (-odds).exp())
 }
 
+/// How many rows are attacks, if there are `needed` of each side and the columns can be read.
+fn attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
+    let attacks = attack.iter().filter(|a| **a).count();
+    let got = attacks.min(block.len().saturating_sub(attacks));
+    if attack.len() != block.len() || got < needed {
+        return Err(Error::TooFewRows { detector: NAME, needed, got });
+    }
+    if !(1..=LABELLED_COLUMNS).contains(&block.schema.width()) {
+        return Err(invalid("it reads 1 to 512 columns"));
+    }
+    Ok(attacks)
+}
+
 impl Labelled {
     /// Learns from rows of which `attack` says what they are. Draws nothing: the same rows give the
     /// same trees.
@@ -82,14 +117,7 @@ impl Labelled {
     /// [`Error::TooFewRows`] with under [`LABELLED_ROWS`] of either side, [`Error::Invalid`] with
     /// too many columns.
     pub fn train(block: &Block, attack: &[bool]) -> Result<Self, Error> {
-        let attacks = attack.iter().filter(|a| **a).count();
-        let got = attacks.min(block.len().saturating_sub(attacks));
-        if attack.len() != block.len() || got < LABELLED_ROWS {
-            return Err(Error::TooFewRows { detector: NAME, needed: LABELLED_ROWS, got });
-        }
-        if !(1..=LABELLED_COLUMNS).contains(&block.schema.width()) {
-            return Err(invalid("it reads 1 to 512 columns"));
-        }
+        let attacks = attacks(block, attack, LABELLED_ROWS)?;
         let share = attacks as f64 / attack.len() as f64;
         let kinds = block.categories.columns().into_iter();
         let mut model = Self {
@@ -98,14 +126,9 @@ impl Labelled {
             usual: share as f32,
             start: (share / (1.0 - share)).ln(),
             trees: Vec::with_capacity(LABELLED_TREES),
+            random: false,
         };
-        let mut values = vec![Vec::with_capacity(block.len()); model.width()];
-        let mut row = Vec::new();
-        for r in 0..block.len() {
-            model.row(block, r, &mut row);
-            values.iter_mut().zip(&row).for_each(|(column, &x)| column.push(x));
-        }
-        let binned = Binned::of(&values);
+        let binned = Binned::of(&model.columns(block));
         let mut odds = vec![model.start; block.len()];
         let mut slopes = vec![(0.0, 0.0); block.len()];
         for _ in 0..LABELLED_TREES {
@@ -122,12 +145,56 @@ impl Labelled {
         Ok(model)
     }
 
+    /// Learns randomised trees. The same rows and seed give the same trees.
+    ///
+    /// # Errors
+    /// [`Error::TooFewRows`] without a row of either side, [`Error::Invalid`] with too many
+    /// columns.
+    pub fn randomised(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
+        let attacks = attacks(block, attack, 1)?;
+        let benign = (block.len() - attacks) as f64;
+        let surprisal = |rows: usize| ln_from_one((benign + 1.0) / (rows as f64 + 0.5)) as f32;
+        let kinds = block.categories.columns().into_iter().map(|column| {
+            let mut values: Vec<u64> =
+                column.iter().zip(attack).filter(|r| !r.1).map(|r| *r.0).collect();
+            values.sort_unstable();
+            values.chunk_by(|a, b| a == b).map(|same| (same[0], surprisal(same.len()))).collect()
+        });
+        let mut model = Self {
+            numeric: block.schema.numeric.len(),
+            kinds: kinds.collect(),
+            usual: surprisal(0),
+            start: 0.0,
+            trees: Vec::new(),
+            random: true,
+        };
+        let columns = model.columns(block);
+        let rows = random::Rows::new(&columns, attack);
+        let mut rng = Rng::fork(seed, "labelled/random");
+        model.trees = (0..RANDOM_TREES).map(|_| rows.grow(RANDOM_TREES, &mut rng)).collect();
+        Ok(model)
+    }
+
+    /// All rows as the trees read them, column by column.
+    fn columns(&self, block: &Block) -> Vec<Vec<f32>> {
+        let mut values = vec![Vec::with_capacity(block.len()); self.width()];
+        let mut row = Vec::new();
+        for r in 0..block.len() {
+            self.row(block, r, &mut row);
+            values.iter_mut().zip(&row).for_each(|(column, &x)| column.push(x));
+        }
+        values
+    }
+
     /// Loads trees and checks that each is whole.
     ///
     /// # Errors
     /// [`Error::Codec`], [`Error::Invalid`].
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let model: Self = codec::decode(FORMAT, bytes)?;
+        let random = bytes.first() == Some(&RANDOM_FORMAT);
+        let (format, nodes) =
+            if random { (RANDOM_FORMAT, random::NODES) } else { (FORMAT, grow::NODES) };
+        let model = Self { random, ..codec::decode(format, bytes)? };
         if !(1..=LABELLED_COLUMNS).contains(&model.width()) || model.trees.len() > LABELLED_TREES {
             return Err(invalid("too many columns or trees"));
         }
@@ -139,7 +206,7 @@ impl Labelled {
             return Err(invalid("values are out of order"));
         }
         let width = model.width();
-        if model.trees.iter().all(|t| t.is_whole(width)) {
+        if model.trees.iter().all(|t| t.is_whole(width, nodes)) {
             Ok(model)
         } else {
             Err(invalid("a tree is not whole"))
@@ -154,6 +221,9 @@ impl Labelled {
     fn row(&self, block: &Block, row: usize, out: &mut Vec<f32>) {
         out.clear();
         out.extend(block.raw.row(row));
+        if self.random {
+            out.iter_mut().for_each(|x| *x = signed_log(*x) as f32);
+        }
         for (values, hash) in self.kinds.iter().zip(block.categories.row(row)) {
             let found = values.binary_search_by_key(hash, |v| v.0);
             out.push(found.map_or(self.usual, |at| values[at].1));
@@ -224,6 +294,11 @@ impl Model for Labelled {
         self.row(row.block, row.row, &mut values);
         let words = columns.iter().take(SHOWN).map(|&(column, change)| {
             let (name, times) = (row.name(column), value(change.abs().exp()));
+            if self.random {
+                let (here, trees) = (row.here(column), share(f64::from(change.abs())));
+                let side = if change > 0.0 { "for an attack" } else { "against one" };
+                return format!("{name} {here}: speaks {side} (by {trees} of the trees)");
+            }
             let here = match row.category(column) {
                 None => row.here(column),
                 Some(_) => format!(
@@ -240,7 +315,7 @@ impl Model for Labelled {
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        Ok(codec::encode(FORMAT, self)?)
+        Ok(codec::encode(if self.random { RANDOM_FORMAT } else { FORMAT }, self)?)
     }
 }
 

@@ -5,6 +5,9 @@ use serde::{Deserialize, Serialize};
 /// Leaves at most: interactions of about five columns.
 const LEAVES: usize = 31;
 
+/// Nodes of a tree with so many leaves.
+pub(super) const NODES: usize = 2 * LEAVES - 1;
+
 /// Bins of a column: finer thresholds do not show in the loss.
 const BINS: usize = 256;
 
@@ -23,8 +26,8 @@ pub(super) struct Node {
     pub threshold: f32,
     /// The split's column.
     pub column: u16,
-    left: u16,
-    right: u16,
+    pub left: u16,
+    pub right: u16,
 }
 
 /// A tree; the root is node 0, children stand after their parent.
@@ -50,9 +53,10 @@ impl Tree {
         at
     }
 
-    /// Whether every path ends in a leaf and reads one of `width` columns.
-    pub(super) fn is_whole(&self, width: usize) -> bool {
-        let few = (1..2 * LEAVES).contains(&self.nodes.len());
+    /// Whether it has at most so many `nodes`, and every path ends in a leaf and reads one of
+    /// `width` columns.
+    pub(super) fn is_whole(&self, width: usize, nodes: usize) -> bool {
+        let few = (1..=nodes).contains(&self.nodes.len());
         few && self.nodes.iter().enumerate().all(|(i, n)| {
             let after =
                 |child: u16| usize::from(child) > i && usize::from(child) < self.nodes.len();

@@ -81,3 +81,33 @@ fn too_little_and_too_broken_is_refused() {
     let mut out = vec![];
     assert!(matches!(model.scorer().score(&narrow, &mut out), Err(Error::Width { .. })));
 }
+
+#[test]
+fn ten_attacks_teach_randomised_trees_that_are_stored_and_explained() {
+    let rows = |seed| {
+        let mut rng = Rng::new(seed);
+        let noise: Vec<f32> = (0..1_500).map(|_| rng.normal() as f32).collect();
+        block(500, 3, |r, c| noise[3 * r + c] + if r < 10 && c == 1 { 6.0 } else { 0.0 })
+    };
+    let attack: Vec<bool> = (0..500).map(|r| r < 10).collect();
+    let train = || Arc::new(Labelled::randomised(&rows(1), &attack, 7).unwrap());
+    let (model, test) = (train(), rows(2));
+    let all = scores(train(), &test);
+    assert!(auc(&all[10..], &all[..10]) > 0.99);
+    let bytes = model.encode().unwrap();
+    assert_eq!(bytes, train().encode().unwrap());
+    assert_eq!(scores(Arc::new(Labelled::decode(&bytes).unwrap()), &test), all);
+    let e = model.explain(&test, 0);
+    assert!(e.unattributed.abs() < 1e-4 && e.contributions[0].0 == 1, "{e:?}");
+    assert!(path(&*model, &test, 0)[0].contains("speaks for an attack"));
+}
+
+#[test]
+fn labels_that_nothing_tells_apart_give_whole_trees_within_the_bound() {
+    let attack: Vec<bool> = (0..6_000).map(|r| r % 2 == 0).collect();
+    for (step, nodes) in [(0.0, 1), (1.0, random::NODES)] {
+        let columns = [(0..6_000).map(|r| r as f32 * step).collect()];
+        let tree = random::Rows::new(&columns, &attack).grow(1, &mut Rng::new(1));
+        assert!(tree.nodes.len() == nodes && tree.is_whole(1, random::NODES));
+    }
+}

@@ -1,0 +1,83 @@
+//! Growing one extremely randomised tree (Geurts, Ernst, Wehenkel: "Extremely randomized trees",
+//! Machine Learning 2006): of a few splits drawn at random the best, until each leaf is of one
+//! side. The mean of many falls off smoothly around each labelled attack, however few there are.
+
+use super::grow::{Node, Tree};
+use std::collections::VecDeque;
+use threat::entropy::Rng;
+
+/// Nodes of a tree at most, which bounds an artifact at under 9 MB. The deepest leaves of a tree
+/// that would have more stay mixed.
+pub(super) const NODES: usize = 4_095;
+
+/// The rows that trees are grown on.
+pub(super) struct Rows<'a> {
+    columns: &'a [Vec<f32>],
+    attack: &'a [bool],
+    /// Benign rows that one attack weighs as, so that both sides weigh the same.
+    weight: f64,
+}
+
+impl<'a> Rows<'a> {
+    /// Of columns as long as `attack`, which has both sides.
+    pub(super) fn new(columns: &'a [Vec<f32>], attack: &'a [bool]) -> Self {
+        let attacks = attack.iter().filter(|a| **a).count();
+        Self { columns, attack, weight: (attack.len() - attacks) as f64 / attacks as f64 }
+    }
+
+    /// One of `trees` trees, whose values add up to the mean share of attacks.
+    pub(super) fn grow(&self, trees: usize, rng: &mut Rng) -> Tree {
+        let mut nodes = Vec::new();
+        // Breadth first: nodes are made in the order in which their rows wait.
+        let mut waiting = VecDeque::from([(0..self.attack.len()).collect::<Vec<usize>>()]);
+        while let Some(rows) = waiting.pop_front() {
+            let attacks = rows.iter().filter(|&&r| self.attack[r]).count();
+            let value = (self.share(rows.len() - attacks, attacks) / trees as f64) as f32;
+            let mut node = Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
+            let first = nodes.len() + waiting.len() + 1;
+            if (1..rows.len()).contains(&attacks)
+                && first + 2 <= NODES
+                && let Some((column, threshold)) = self.split(&rows, rng)
+            {
+                let (left, right) = (first as u16, first as u16 + 1);
+                node = Node { value, threshold, column: column as u16, left, right };
+                let (right, left) =
+                    rows.iter().partition(|&&r| self.columns[column][r] >= threshold);
+                waiting.extend([left, right]);
+            }
+            nodes.push(node);
+        }
+        Tree { nodes }
+    }
+
+    fn share(&self, benign: usize, attacks: usize) -> f64 {
+        let attacks = attacks as f64 * self.weight;
+        attacks / (attacks + benign as f64)
+    }
+
+    /// The column and threshold that leave the least Gini impurity, of one threshold in each of
+    /// √columns that vary; `None` when the rows are all the same.
+    fn split(&self, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
+        let mut order: Vec<usize> = (0..self.columns.len()).collect();
+        rng.shuffle(&mut order);
+        let drawn = order.into_iter().filter_map(|column| {
+            let values = &self.columns[column];
+            let span =
+                |(low, high): (f32, f32), &r: &usize| (low.min(values[r]), high.max(values[r]));
+            let (low, high) = rows.iter().fold((f32::MAX, f32::MIN), span);
+            if low >= high {
+                return None;
+            }
+            let threshold = (rng.range(low.into(), high.into()) as f32).clamp(low.next_up(), high);
+            let mut sides = [[0; 2]; 2];
+            for &r in rows {
+                sides[usize::from(values[r] >= threshold)][usize::from(self.attack[r])] += 1;
+            }
+            let impurity =
+                |[benign, attacks]: [usize; 2]| benign as f64 * self.share(benign, attacks);
+            Some((impurity(sides[0]) + impurity(sides[1]), column, threshold))
+        });
+        let best = drawn.take(self.columns.len().isqrt()).min_by(|a, b| a.0.total_cmp(&b.0))?;
+        Some((best.1, best.2))
+    }
+}
