@@ -17,7 +17,8 @@ const BLOCK: usize = 100;
 const AFTER: &str = "\
 The folder holds a NAME.txt for each account, one command a line, in blocks of 100. The labels are
 CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used for training;
-later ones with a label are judged. Rows are `user:block`.
+later ones with a label are judged. A later block that scores like its owner's is learned at once,
+whatever its label. Rows are `user:block`.
 `score` is the mean evidence that somebody else typed a block's commands; `users` is its calibrated
 tail.";
 

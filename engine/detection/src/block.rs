@@ -80,6 +80,15 @@ impl Block {
         self.entity.is_empty()
     }
 
+    /// The categories of a row that its bundle reads: an earlier bundle knows fewer than there are.
+    pub fn categories_read(&self, row: usize) -> impl Iterator<Item = u64> {
+        let read = match self.encoded.ncols() {
+            0 => usize::MAX,
+            width => width.saturating_sub(self.raw.ncols()),
+        };
+        self.categories.row(row).into_iter().copied().take(read)
+    }
+
     /// The rows of several blocks of one schema, one block after another; `None` without a block or
     /// when their columns differ.
     pub fn concat(blocks: &[Self]) -> Option<Self> {

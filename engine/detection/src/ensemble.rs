@@ -280,7 +280,7 @@ pub fn inputs_hash(block: &Block, row: usize) -> u64 {
     for v in block.raw.row(row) {
         h = mix64(h ^ u64::from(v.to_bits()));
     }
-    for c in block.categories.row(row) {
+    for c in block.categories_read(row) {
         h = mix64(h ^ c);
     }
     for t in block.history[row].as_slice().chunks(4) {

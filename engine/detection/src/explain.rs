@@ -8,6 +8,7 @@ use crate::ensemble::{asked, inputs_hash};
 use crate::features::FeatureBatch;
 use crate::features::rows::{self, Row};
 use crate::lineage::Lineage;
+use crate::schema::HABITS;
 use crate::summary::summary;
 use ndarray::Array2;
 use std::collections::BTreeMap;
@@ -88,7 +89,7 @@ pub fn example(
 pub fn replay(block: &Block, row: usize) -> Replay {
     Replay {
         numeric: block.raw.row(row).to_vec(),
-        categories: block.categories.row(row).to_vec(),
+        categories: block.categories_read(row).collect(),
         token: block.token[row],
         history: block.history[row].as_slice().to_vec(),
     }
@@ -177,8 +178,13 @@ pub fn block_of(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<B
     let got = replay.numeric.len() + replay.categories.len();
     let shape = Error::Shape { expected: schema.width(), got };
     let raw = Array2::from_shape_vec((1, schema.numeric.len()), replay.numeric.clone());
-    let categories =
-        Array2::from_shape_vec((1, schema.categories.len()), replay.categories.clone());
+    let mut categories = replay.categories.clone();
+    // Labelled logons outlive bundles, and either may be from before habits were a column.
+    let without = schema.categories.iter().filter(|c| c.name != HABITS).count();
+    if class == EventClass::Authentication && (without..=without + 1).contains(&categories.len()) {
+        categories.resize(schema.categories.len(), 0);
+    }
+    let categories = Array2::from_shape_vec((1, schema.categories.len()), categories);
     let (Ok(raw), Ok(categories)) = (raw, categories) else { return Err(shape) };
     let mut history = History::default();
     for &token in &replay.history {

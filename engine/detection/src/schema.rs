@@ -31,6 +31,9 @@ pub const ACCOUNT: &str = "account";
 pub const HOUR: &str = "account_hour";
 /// The identity column of the day of the week.
 pub const WEEKDAY: &str = "account_weekday";
+/// The identity column that says which of the others' values have become habits of the account, a
+/// bit for each. It is the last column; bundles of schema version 2 do not have it.
+pub const HABITS: &str = "account_habits";
 /// The numeric column of the account's risk.
 pub const RISK: &str = "account_risk";
 

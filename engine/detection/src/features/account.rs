@@ -138,7 +138,7 @@ impl Account {
     }
 
     /// The risk at a time: what is left of it.
-    fn risk(&self, time: Timestamp) -> f32 {
+    pub(super) fn risk(&self, time: Timestamp) -> f32 {
         let passed = time.since(self.risk_at).max(0.0);
         self.risk * (-passed / RISK_HALF_LIFE).exp2() as f32
     }

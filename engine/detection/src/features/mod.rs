@@ -6,6 +6,7 @@
 
 pub mod account;
 pub mod company;
+pub mod habits;
 pub mod phrases;
 pub mod places;
 pub mod rows;

@@ -1,13 +1,15 @@
 //! The feature schema of every class of events. Changing a column's meaning or order raises the
 //! version.
 
-use crate::schema::{ACCOUNT, Category, Group, Group::*, HOUR, Numeric, RISK, Schema, WEEKDAY};
+use crate::schema::{
+    ACCOUNT, Category, Group, Group::*, HABITS, HOUR, Numeric, RISK, Schema, WEEKDAY,
+};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::EventClass;
 
 /// Raised when any built-in schema changes.
-pub const VERSION: u32 = 2;
+pub const VERSION: u32 = 3;
 
 type NumericLine = (&'static str, Group, &'static str, bool);
 type CategoryLine = (&'static str, Group);
@@ -110,6 +112,7 @@ const AUTHENTICATION_KINDS: &[CategoryLine] = &[
     ("account_doing", Identity),
     (HOUR, Identity),
     (WEEKDAY, Identity),
+    (HABITS, Identity),
 ];
 
 const RECORD: &[NumericLine] =

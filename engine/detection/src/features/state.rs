@@ -8,6 +8,7 @@
 
 use super::account::{Account, Novelty};
 use super::company::{Following, Site, Standing};
+use super::habits::Habits;
 use super::packed::{pack, unpack};
 use super::sketch::{Distinct, Halves};
 use super::source_state::{Compact, Pair, Source};
@@ -83,11 +84,13 @@ pub enum Kind {
     Standing = 13,
     /// Who told of the latest failures of a source of logons.
     Witnesses = 14,
+    /// What an account comes back to.
+    Habits = 15,
 }
 
 impl Kind {
     /// All kinds, by number.
-    pub const ALL: [Self; 15] = [
+    pub const ALL: [Self; 16] = [
         Self::Source,
         Self::Compact,
         Self::Pair,
@@ -103,6 +106,7 @@ impl Kind {
         Self::Following,
         Self::Standing,
         Self::Witnesses,
+        Self::Habits,
     ];
 
     /// The kind of a number.
@@ -257,6 +261,14 @@ impl Carried for Destination {
 
 impl Carried for Account {
     const KIND: Kind = Kind::Account;
+
+    fn sound(&self) -> bool {
+        Self::sound(self)
+    }
+}
+
+impl Carried for Habits {
+    const KIND: Kind = Kind::Habits;
 
     fn sound(&self) -> bool {
         Self::sound(self)

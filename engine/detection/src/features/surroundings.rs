@@ -9,6 +9,7 @@ mod logons;
 
 use super::account::{Account, Novelty};
 use super::company::{Following, Site, Standing};
+use super::habits::Habits;
 use super::processes;
 use super::rows;
 use super::sketch::{Distinct, Halves};
@@ -16,6 +17,7 @@ use super::source_state::TEN_MINUTES;
 use super::state::group;
 use super::table::StateTable;
 use crate::rules::window_fields::{WindowField as W, WindowValues};
+use crate::tally::RiskLevel;
 pub(super) use logons::{LogonSource, Witnesses};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -63,6 +65,8 @@ pub struct Around {
 pub struct Surroundings {
     destinations: StateTable<Destination>,
     accounts: StateTable<Account>,
+    /// Of accounts that logged on.
+    habits: StateTable<Habits>,
     /// How often accounts do what they never did.
     novelty: Novelty,
     /// Groups of the entities that changed it since it was taken last.
@@ -85,6 +89,7 @@ impl Default for Surroundings {
         Self {
             destinations: StateTable::new(REMEMBERED),
             accounts: StateTable::new(REMEMBERED),
+            habits: StateTable::new(REMEMBERED),
             novelty: Novelty::default(),
             novelty_groups: 0,
             logon_sources: StateTable::new(REMEMBERED),
@@ -269,6 +274,14 @@ impl Surroundings {
         let state = self.accounts.touch_by(hash_bytes(user.as_bytes()), by);
         state.observe(event, auth, late, &mut self.novelty, window);
         self.novelty_groups |= by;
+        let mut row = rows::Row::default();
+        rows::identity(event, auth, &mut row);
+        if let [account @ 1..=u64::MAX, ref values @ ..] = row.categories[..] {
+            let calm = RiskLevel::of(state.risk(event.time)) == RiskLevel::Low;
+            let teaches = calm && !late && auth.outcome == Outcome::Success;
+            let habits = self.habits.touch_by(account, by).observe(values, event.time, teaches);
+            window.set(W::AuthHabits, f32::from(habits));
+        }
     }
 
     fn logon_source(

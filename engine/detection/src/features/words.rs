@@ -1,7 +1,7 @@
 //! Features in words: what a column holds and in which unit, for everybody who shows one to a
 //! reader. Rules and machine formats use the columns' names.
 
-use crate::schema::{ACCOUNT, HOUR, RISK, WEEKDAY};
+use crate::schema::{ACCOUNT, HABITS, HOUR, RISK, WEEKDAY};
 
 /// A column's words, without an article and the same whatever class of events it stands in.
 const COLUMNS: &[(&str, &str)] = &[
@@ -83,6 +83,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("account_doing", "activity with its service and method"),
     (HOUR, "hour of the day"),
     (WEEKDAY, "day of the week"),
+    (HABITS, "habits of the account"),
     // Processes.
     ("command_length", "characters in the command line"),
     ("command_entropy", "randomness of the command line (bits a character)"),

@@ -119,6 +119,10 @@ pub const WINDOW_FIELDS: &[(&str, &str)] = &[
         "process.followers",
         "share of the hosts that started this program within a day, 0 below four hosts",
     ),
+    (
+        "auth.habits",
+        "sum of the account's habits: 1 host, 2 source, 4 country, 8 activity, 16 hour, 32 weekday",
+    ),
 ];
 
 /// A window field by its place in [`WINDOW_FIELDS`].
@@ -249,6 +253,9 @@ pub enum WindowField {
     /// `process.followers`: share of the hosts that started this program within a day, 0 below four
     /// hosts.
     ProcessFollowers,
+    /// `auth.habits`: sum of the account's habits: 1 host, 2 source, 4 country, 8 activity,
+    /// 16 hour, 32 weekday.
+    AuthHabits,
 }
 
 impl WindowField {
@@ -306,6 +313,7 @@ impl WindowField {
         Self::PairBytes,
         Self::ProcessNewOnHost,
         Self::ProcessFollowers,
+        Self::AuthHabits,
     ];
 
     /// Its name in [`WINDOW_FIELDS`], without the prefix.

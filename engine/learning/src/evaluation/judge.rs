@@ -140,3 +140,46 @@ impl Judge {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use detection::explain::{replay, rescore};
+    use detection::features::schemas;
+    use ndarray::Array2;
+    use threat::entropy::mix64;
+
+    const CLASS: EventClass = EventClass::Authentication;
+    const ROWS: usize = 500;
+
+    /// Logons without so many of their last columns.
+    fn logons(without: usize) -> Block {
+        let mut schema = schemas::of(CLASS);
+        schema.categories.truncate(schema.categories.len() - without);
+        let value = |(row, column): (usize, usize)| 1 + mix64((row * 64 + column) as u64) % 3;
+        Block {
+            raw: Array2::from_shape_fn((ROWS, schema.numeric.len()), |at| value(at) as f32),
+            categories: Array2::from_shape_fn((ROWS, schema.categories.len()), value),
+            encoded: Array2::zeros((ROWS, 0)),
+            schema: Arc::new(schema),
+            entity: vec![threat::EntityId(1); ROWS],
+            token: vec![1; ROWS],
+            history: vec![Default::default(); ROWS],
+            time: vec![Default::default(); ROWS],
+        }
+    }
+
+    #[test]
+    fn bundles_and_logons_from_before_habits_go_with_later_ones() {
+        let settings = crate::Settings { seed: 1, version: 1, origin: "".into(), class_rows: ROWS };
+        let bundle =
+            |without| crate::train(&[(CLASS, logons(without))].into(), &settings, None).unwrap();
+        let mut earlier = Judge::new(Arc::new(bundle(1)), Budget::Percent(1.0));
+        let verdicts = earlier.verdicts(CLASS, &logons(0));
+        assert_eq!(verdicts, earlier.verdicts(CLASS, &logons(1)));
+        let again = rescore(earlier.bundle(), CLASS, &replay(&logons(0), 0)).unwrap();
+        assert_eq!((again.0.len(), again.1), (3, verdicts[0].inputs));
+        assert!(rescore(&bundle(0), CLASS, &replay(&logons(1), 0)).is_ok());
+        assert!(rescore(earlier.bundle(), CLASS, &replay(&logons(2), 0)).is_err());
+    }
+}

@@ -1,24 +1,31 @@
 //! Blocks of accounts' commands, judged by the user-behaviour detector: a block scores by the mean
-//! evidence of its commands that somebody else typed them.
+//! evidence of its commands that somebody else typed them. One that scores as its owner's
+//! blocks do is learnt at once, so that the profile moves with its owner.
 //!
 //! Only that detector knows accounts by their past, so it decides alone, at its own calibrated
 //! threshold.
 
 use super::units::{self, Error, Judged};
 use detection::block::{Block, History, Token};
-use detection::calibration::Budget;
+use detection::calibration::{Budget, Calibrator};
+use detection::detector::TrainOptions;
+use detection::detectors::users::Users;
+use detection::detectors::users::moving::Moving;
 use detection::schema::{ACCOUNT, Category, Group, Schema};
 use ndarray::Array2;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
 use std::sync::Arc;
+use threat::Timestamp;
 use threat::entity::{Entity, hash_bytes};
-use threat::{DetectorKind, Timestamp};
 
-/// An account's clean blocks are cut into so many stretches, and each but the first is scored, for
-/// calibration, by what was learnt before it: later blocks by earlier ones, as in use. On clean
-/// blocks alone, of which the later ones were kept aside, this came nearest to the budget; two
-/// halves stayed far under it, and the last two fifths alone were often over it.
-const STRETCHES: usize = 5;
+/// One in so many of an account's clean blocks is learnt before the others are scored for
+/// calibration, each by what was learnt before it, as in use.
+const FIRST_PART: usize = 5;
+
+/// A block is learnt while its tail is under this: one of twelve clean blocks is not. It does not
+/// depend on the budget, so that asking for fewer verdicts opens no profile to strangers.
+const LEARNT_TAIL: f32 = 1.1;
 
 /// An account's commands, cut into blocks in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -29,17 +36,23 @@ pub struct Account {
     pub blocks: Vec<Vec<String>>,
     /// Its first so many blocks are known to be its owner's.
     pub clean: usize,
-    /// Places of later blocks to judge; nothing is known of the others.
+    /// Places of later blocks to judge. Those between them move the profile in the same way.
     pub judged: BTreeSet<usize>,
 }
 
 impl Account {
+    /// Blocks up to the last that is judged.
+    fn end(&self) -> usize {
+        self.judged.last().map_or(0, |last| last + 1)
+    }
+
     fn clean(&self) -> Vec<usize> {
         (0..self.blocks.len().min(self.clean)).collect()
     }
 }
 
-/// Commands of clean blocks by token; 0 is any other command.
+/// Commands by token. Those of clean blocks come first, so that later ones change no model; those
+/// for which no token is left share 0.
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
@@ -51,17 +64,18 @@ impl<'a> Alphabet<'a> {
             return Err(Error::Alphabet(all.len()));
         }
         all.values_mut().zip(1..).for_each(|(token, i)| *token = i);
+        for command in accounts.iter().flat_map(|a| a.blocks[..a.end()].iter().flatten()) {
+            let next = all.len() as Token + 1;
+            if next < Token::MAX {
+                all.entry(command).or_insert(next);
+            }
+        }
         Ok(Self(all))
     }
 }
 
-/// The given blocks of each account as rows, and for each row the number of its block among all of
-/// them.
-fn rows(
-    accounts: &[Account],
-    wanted: &[Vec<usize>],
-    alphabet: &Alphabet<'_>,
-) -> (Block, Vec<usize>) {
+/// The given blocks of each account as rows.
+fn rows(accounts: &[Account], wanted: &[Vec<usize>], alphabet: &Alphabet<'_>) -> Block {
     let schema = Schema {
         name: "commands".into(),
         version: 1,
@@ -69,7 +83,6 @@ fn rows(
         categories: vec![Category { name: ACCOUNT.into(), group: Group::Identity }],
         tokens: alphabet.0.len() as Token + 1,
     };
-    let (mut unit, mut units) = (Vec::new(), 0);
     let (mut entity, mut names, mut token, mut history) = (vec![], vec![], vec![], vec![]);
     for (account, blocks) in accounts.iter().zip(wanted) {
         let id = Entity::User(account.name.as_str().into()).id();
@@ -80,18 +93,16 @@ fn rows(
             }
             for command in &account.blocks[block] {
                 let t = alphabet.0.get(command.as_str()).copied().unwrap_or(0);
-                unit.push(units);
                 entity.push(id);
                 names.push(hash_bytes(account.name.as_bytes()));
                 token.push(t);
                 history.push(past);
                 past.push(t);
             }
-            units += 1;
         }
     }
-    let rows = unit.len();
-    let block = Block {
+    let rows = token.len();
+    Block {
         schema: Arc::new(schema),
         raw: Array2::zeros((rows, 0)),
         categories: Array2::from_shape_fn((rows, 1), |(r, _)| names[r]),
@@ -100,13 +111,7 @@ fn rows(
         token,
         history,
         time: vec![Timestamp::default(); rows],
-    };
-    (block, unit)
-}
-
-fn mean(scores: &[f32]) -> f32 {
-    let sum: f64 = scores.iter().map(|&s| f64::from(s)).sum();
-    (sum / scores.len() as f64) as f32
+    }
 }
 
 /// Learns from the clean blocks of all accounts and judges later ones: account by account, block by
@@ -117,25 +122,49 @@ fn mean(scores: &[f32]) -> f32 {
 /// When there is too little to learn from, or too many different commands.
 pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged, Error> {
     let alphabet = Alphabet::of(accounts)?;
-    let scores = |learnt: &[Vec<usize>], asked: &[Vec<usize>]| -> Result<Vec<f32>, Error> {
-        let (block, _) = rows(accounts, learnt, &alphabet);
-        let model = units::train(DetectorKind::Users, &block, seed)?;
-        let (block, unit) = rows(accounts, asked, &alphabet);
-        let count = asked.iter().map(Vec::len).sum();
-        units::score(&model, &block, &unit, count, 0.0, mean)
+    let train = |learnt: &[Vec<usize>]| {
+        Users::train(&rows(accounts, learnt, &alphabet), &TrainOptions { seed })
     };
     let clean: Vec<Vec<usize>> = accounts.iter().map(Account::clean).collect();
+    let first: Vec<Vec<usize>> =
+        clean.iter().map(|b| b[..b.len().div_ceil(FIRST_PART)].to_vec()).collect();
+    let (early, model) = (train(&first)?, train(&clean)?);
     let mut held = Vec::new();
-    for stretch in 1..STRETCHES {
-        let end = |blocks: &Vec<usize>, stretch: usize| blocks.len() * stretch / STRETCHES;
-        let before: Vec<_> = clean.iter().map(|b| b[..end(b, stretch)].to_vec()).collect();
-        let next = clean.iter().map(|b| b[end(b, stretch)..end(b, stretch + 1)].to_vec());
-        held.extend(scores(&before, &next.collect::<Vec<_>>())?);
+    for ((account, first), clean) in accounts.iter().zip(&first).zip(&clean) {
+        held.extend(follow(&early, account, first.len()..clean.len(), &alphabet, f32::INFINITY));
     }
-    let asked: Vec<Vec<usize>> =
-        accounts.iter().map(|a| a.judged.iter().copied().collect()).collect();
-    units::decide(&held, scores(&clean, &asked)?, budget)
+    let own = Calibrator::fit(&held)?.score_at(LEARNT_TAIL);
+    let mut scores = Vec::new();
+    for account in accounts {
+        let later = account.clean..account.end();
+        let all = later.clone().zip(follow(&model, account, later, &alphabet, own));
+        scores.extend(all.filter(|(block, _)| account.judged.contains(block)).map(|b| b.1));
+    }
+    units::decide(&held, scores, budget)
 }
+
+/// The scores of an account's blocks in order; each that scores under `own` is learnt.
+fn follow(
+    model: &Users,
+    account: &Account,
+    blocks: Range<usize>,
+    alphabet: &Alphabet<'_>,
+    own: f32,
+) -> Vec<f32> {
+    let mut profile = Moving::new(model);
+    let scores = blocks.map(|block| {
+        let block = rows(std::slice::from_ref(account), &[vec![block]], alphabet);
+        let score = profile.score(&block).unwrap_or(0.0);
+        if score < own {
+            profile.learn(&block);
+        }
+        score
+    });
+    scores.collect()
+}
+
+#[cfg(test)]
+mod recorded_tests;
 
 #[cfg(test)]
 mod tests {
@@ -150,6 +179,24 @@ mod tests {
             format!("c{}", if own { likes + rng.below(4) } else { rng.below(30) })
         };
         (0..count).map(|_| (0..50).map(&mut command).collect()).collect()
+    }
+
+    #[test]
+    fn a_profile_follows_its_owner_and_not_a_stranger_who_stays() {
+        let mut rng = Rng::new(5);
+        let mut account = |user: usize| {
+            let mut all = blocks(user * 5, 40, &mut rng);
+            all.extend(blocks(if user == 1 { 20 } else { user * 5 }, 100, &mut rng));
+            let judged = if user < 2 { (120..140).collect() } else { BTreeSet::new() };
+            Account { name: format!("u{user}"), blocks: all, clean: 40, judged }
+        };
+        let mut accounts: Vec<Account> = (0..6).map(&mut account).collect();
+        // The first takes to new commands until it types nothing else.
+        for (n, block) in accounts[0].blocks[40..].iter_mut().enumerate() {
+            block.iter_mut().take(n * 2 / 3).for_each(|command| command.push('+'));
+        }
+        let said = judge(&accounts, &Budget::Percent(1.0), 3).unwrap();
+        assert_eq!(said.verdicts, [[false; 20], [true; 20]].concat());
     }
 
     #[test]

@@ -11,9 +11,14 @@
 //! Profiles are part of the artifact, so that a score is a function of the row alone. Comparing
 //! self with others on commands follows Schonlau, DuMouchel, Ju, Karr, Theus, Vardi ("Computer
 //! intrusion: detecting masquerades", Statistical Science 2001).
+//!
+//! Habits change. A logon's row says which of its values the account has come back to for days
+//! (`features::habits`), and those are not held against it. Commands, which have no time, are
+//! learnt block by block (`moving`).
 
 pub mod columns;
 pub mod groups;
+pub mod moving;
 pub mod profile;
 mod train;
 
@@ -23,6 +28,7 @@ mod tests;
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
 use crate::encoder::ln_from_one;
+use crate::features::habits::HABIT_DAYS;
 use crate::features::phrases::events;
 use crate::numbers::{number, value};
 use crate::observed::Observed;
@@ -43,7 +49,10 @@ pub const ENTRY: Entry = Entry {
 };
 
 /// Version of the artifact's bytes.
-const FORMAT: u8 = 1;
+const FORMAT: u8 = 2;
+
+/// The version with the same content whose scores know no habits.
+const FIXED_FORMAT: u8 = 1;
 
 /// Weight of the others' habits in what others do after a token.
 const OTHERS_PRIOR: f64 = 20.0;
@@ -102,6 +111,7 @@ struct Content {
 /// A trained model.
 #[derive(Clone, Debug)]
 pub struct Users {
+    format: u8,
     content: Content,
 }
 
@@ -114,6 +124,8 @@ struct Evidence {
     /// The account's rows with the value, and its peers'.
     own: u64,
     peers: u64,
+    /// It has become a habit that the profile does not know as one.
+    habit: bool,
 }
 
 /// ln of a positive number, the same bits everywhere.
@@ -135,7 +147,8 @@ impl Users {
     /// # Errors
     /// [`Error::Codec`] or [`Error::Invalid`] when the bytes are no such model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        let content: Content = codec::decode(FORMAT, bytes)?;
+        let format = if bytes.first() == Some(&FIXED_FORMAT) { FIXED_FORMAT } else { FORMAT };
+        let content: Content = codec::decode(format, bytes)?;
         let kinds = content.kinds.len();
         let own = content.accounts.iter().map(|a| &a.profile);
         if !own.chain(&content.groups).chain([&content.all]).all(|p| p.is_valid(kinds)) {
@@ -150,7 +163,7 @@ impl Users {
         if !(content.span.is_finite() && content.mean.is_finite()) {
             return Err(invalid("a number is not finite"));
         }
-        Ok(Self { content })
+        Ok(Self { format, content })
     }
 
     /// Whether the rows have the columns that this was trained on.
@@ -182,6 +195,19 @@ impl Users {
 
     /// Evidence of the row's token against the account, after the token before it.
     fn token(&self, account: &Account, block: &Block, row: usize) -> f64 {
+        self.moved_token(account, &Profile::default(), AFTER_PRIOR, block, row).min(TOKEN_MOST)
+    }
+
+    /// The same without an upper bound, when the account has done more `since` it was trained, and
+    /// with `prior` for [`AFTER_PRIOR`].
+    fn moved_token(
+        &self,
+        account: &Account,
+        since: &Profile,
+        prior: f64,
+        block: &Block,
+        row: usize,
+    ) -> f64 {
         if block.schema.tokens == 0 {
             return 0.0;
         }
@@ -190,7 +216,10 @@ impl Users {
         let token = u64::from(block.token[row]);
         let mut others = others(&all.tokens, &own.tokens, token);
         let peers = peers(&group.tokens, &own.tokens, token, others);
-        let mut itself = mixed(own.tokens.count(token), own.tokens.total, peers, TOKEN_PRIOR);
+        let done =
+            |of: fn(&Profile) -> &Counts, value| of(own).count(value) + of(since).count(value);
+        let total = own.tokens.total + since.tokens.total;
+        let mut itself = mixed(done(|p| &p.tokens, token), total, peers, TOKEN_PRIOR);
         if let Some(last) = profile::before(block, row) {
             let both = profile::pair(last, token);
             let less = |of: fn(&Profile) -> &Counts, value| {
@@ -198,10 +227,10 @@ impl Users {
             };
             let (pairs, befores) = (less(|p| &p.pairs, both), less(|p| &p.before, last));
             others = mixed(pairs, befores, others, OTHERS_PRIOR);
-            let (pairs, befores) = (own.pairs.count(both), own.before.count(last));
-            itself = mixed(pairs, befores, itself, AFTER_PRIOR);
+            let (pairs, befores) = (done(|p| &p.pairs, both), done(|p| &p.before, last));
+            itself = mixed(pairs, befores, itself, prior);
         }
-        ln(others / itself).clamp(TOKEN_LEAST, TOKEN_MOST)
+        ln(others / itself).max(TOKEN_LEAST)
     }
 
     /// Evidence of each compared column that has a value.
@@ -214,6 +243,8 @@ impl Users {
     ) -> Vec<Evidence> {
         let group = &self.content.groups[usize::from(account.group)];
         let mut all = Vec::with_capacity(columns.kinds.len());
+        let habits = columns.habits.filter(|_| self.format != FIXED_FORMAT);
+        let habits = habits.map_or(0, |c| block.categories[(row, c)]);
         for (i, column) in columns.kinds.iter().enumerate() {
             let value = block.categories[(row, column.category)];
             let watched = match column.kind {
@@ -231,9 +262,14 @@ impl Users {
             // roams is expected to roam on.
             let prior = own.distinct().max(1) as f64;
             let itself = mixed(own.count(value), own.total, peers_share, prior);
+            // What the profile knows scores the same with and without state, so that thresholds
+            // hold in a run that begins without any.
+            let habit = habits.unbounded_shr(i as u32) & 1 == 1
+                && own.count(value) <= u64::from(HABIT_DAYS);
             all.push(Evidence {
+                habit,
                 category: column.category,
-                amount: ln(others / itself),
+                amount: if habit { 0.0 } else { ln(others / itself) },
                 own: own.count(value),
                 peers: group.kinds[i].count(value).saturating_sub(own.count(value)),
             });
@@ -321,6 +357,7 @@ impl Model for Users {
             for e in self.evidence(account, block, &columns, row.row) {
                 let name = row.name(block.schema.numeric.len() + e.category);
                 let (own, peers, whose) = (times(e.own), times(e.peers), whose(e.amount));
+                let whose = if e.habit { "a habit by now" } else { &whose };
                 lines.push(format!(
                     "{name}: {own} seen with this account, {peers} with accounts like it; {whose}"
                 ));
@@ -338,7 +375,7 @@ impl Model for Users {
     }
 
     fn encode(&self) -> Result<Vec<u8>, Error> {
-        Ok(codec::encode(FORMAT, &self.content)?)
+        Ok(codec::encode(self.format, &self.content)?)
     }
 }
 

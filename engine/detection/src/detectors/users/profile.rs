@@ -24,6 +24,17 @@ impl Counts {
         Self { total: values.len() as u64, values: counted.collect() }
     }
 
+    /// Counts what another has counted, too.
+    pub fn add(&mut self, other: &Self) {
+        self.total += other.total;
+        for (value, count) in other.iter() {
+            match self.values.binary_search_by_key(&value, |v| v.0) {
+                Ok(at) => self.values[at].1 = self.values[at].1.saturating_add(count),
+                Err(at) => self.values.insert(at, (value, count)),
+            }
+        }
+    }
+
     /// How often the value occurred.
     pub fn count(&self, value: u64) -> u64 {
         let at = self.values.binary_search_by_key(&value, |v| v.0);

@@ -2,7 +2,7 @@
 
 use super::columns::Columns;
 use super::profile::Profile;
-use super::{Account, Content, Users, account_of, groups, names};
+use super::{Account, Content, FORMAT, Users, account_of, groups, names};
 use crate::block::Block;
 use crate::detector::{Error, TrainOptions};
 use std::collections::BTreeMap;
@@ -50,6 +50,7 @@ impl Users {
         };
         let (first, last) = (block.time.iter().min(), block.time.iter().max());
         let mut model = Self {
+            format: FORMAT,
             content: Content {
                 kinds: names(block, &columns),
                 tokens: block.schema.tokens,

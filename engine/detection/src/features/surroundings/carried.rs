@@ -7,6 +7,7 @@
 use super::{Destination, Surroundings};
 use crate::features::account::{Account, Novelty};
 use crate::features::company::{Following, Standing};
+use crate::features::habits::Habits;
 use crate::features::source_state::TEN_MINUTES;
 use crate::features::state::{Error, Kind, Piece, piece, state};
 
@@ -17,6 +18,7 @@ impl Surroundings {
         let mut all = Vec::new();
         self.destinations.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         self.accounts.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
+        self.habits.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         self.logon_sources.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         self.witnesses.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         let groups = std::mem::take(&mut self.novelty_groups);
@@ -48,6 +50,13 @@ impl Surroundings {
                 let there: Account = state(piece)?;
                 let here = self.accounts.touch(key);
                 if there.seen() >= here.seen() {
+                    *here = there;
+                }
+            }
+            Kind::Habits => {
+                let there: Habits = state(piece)?;
+                let here = self.habits.touch(key);
+                if there.seen >= here.seen {
                     *here = there;
                 }
             }

@@ -1,0 +1,102 @@
+//! Masquerades made of the clean commands of the public set, without any of its labels: of 35
+//! accounts ten are strangers to the model, and type in the others' later blocks.
+
+use super::*;
+use crate::evaluation::metrics::Summary;
+use threat::entropy::Rng;
+
+const COMMANDS: &str =
+    concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/masquerade/commands");
+const SEEDS: u64 = 12;
+const LEARNT: usize = 25;
+
+type Blocks = Vec<Vec<String>>;
+
+/// The 50 clean blocks of each account.
+#[expect(clippy::disallowed_methods, reason = "a public set is read by its test")]
+fn recorded() -> Option<Vec<Blocks>> {
+    let read = |n| std::fs::read_to_string(format!("{COMMANDS}/user{n}.txt")).ok();
+    let blocks = |text: String| {
+        let commands: Vec<String> = text.lines().take(5_000).map(Into::into).collect();
+        commands.chunks(100).map(<[_]>::to_vec).collect()
+    };
+    let all: Vec<Blocks> = (0..40).filter_map(read).map(blocks).collect();
+    if all.is_empty() {
+        println!("not run: {COMMANDS} is not there");
+    }
+    (!all.is_empty()).then_some(all)
+}
+
+/// What is said, and what is true, when a stranger types a run of blocks in each account: so many
+/// commands of each, the others being the owner's. Then which accounts those were.
+fn masquerades(all: &[Blocks], run: &[usize], seed: u64) -> (Judged, Vec<bool>, Vec<usize>) {
+    let mut rng = Rng::new(seed);
+    let mut strangers: Vec<usize> = (0..all.len()).collect();
+    rng.shuffle(&mut strangers);
+    let owners = strangers.split_off(10);
+    let (mut accounts, mut truth) = (Vec::new(), Vec::new());
+    for (n, mut blocks) in owners.iter().map(|&n| all[n].clone()).enumerate() {
+        let at = LEARNT + rng.below(blocks.len() - LEARNT);
+        let stranger = &all[*rng.pick(&strangers).unwrap()][rng.below(50 - run.len())..];
+        let typed =
+            run.iter().enumerate().map(|(i, &k)| [&stranger[i][..k], &blocks[i][k..]].concat());
+        let typed: Blocks = typed.collect();
+        blocks.splice(at..at, typed);
+        let judged: BTreeSet<usize> = (LEARNT..blocks.len()).collect();
+        truth.extend(judged.iter().map(|b| (at..at + run.len()).contains(b)));
+        accounts.push(Account { name: format!("u{n}"), blocks, clean: LEARNT, judged });
+    }
+    (judge(&accounts, &Budget::Percent(1.0), seed).unwrap(), truth, owners)
+}
+
+fn mean(all: &[f64]) -> f64 {
+    all.iter().sum::<f64>() / all.len() as f64
+}
+
+fn worst_four(mut all: Vec<f64>) -> f64 {
+    all.sort_by(f64::total_cmp);
+    mean(&all[..4])
+}
+
+#[test]
+fn strangers_stand_out_also_in_the_accounts_whose_habits_move_most() {
+    let Some(all) = recorded() else { return };
+    let mut means = [0.0; 4];
+    let mut by_account = vec![Vec::new(); all.len()];
+    for seed in 0..SEEDS {
+        let (said, truth, owners) = masquerades(&all, &[100; 3], seed);
+        let auc = |(scores, truth): (&[f32], &[bool])| Summary::of(scores, truth).unwrap().auc;
+        let each: Vec<f64> = said.scores.chunks(28).zip(truth.chunks(28)).map(auc).collect();
+        owners.iter().zip(&each).for_each(|(&n, &auc)| by_account[n].push(auc));
+        let rate = |side| {
+            let rows = said.verdicts.iter().zip(&truth).filter(|r| *r.1 == side);
+            rows.clone().filter(|r| *r.0).count() as f64 / rows.count() as f64
+        };
+        let measures = [auc((&said.scores, &truth)), worst_four(each), rate(false), rate(true)];
+        means.iter_mut().zip(measures).for_each(|(mean, x)| *mean += x / SEEDS as f64);
+    }
+    let worst = worst_four(by_account.iter().map(|aucs| mean(aucs)).collect());
+    println!("AUC, AUC of each seed's worst four accounts, FPR, TPR: {means:.4?}");
+    println!("AUC of the four accounts that are worst over all seeds: {worst:.4}");
+    assert!(means[0] >= 0.97 && means[1] >= 0.88 && means[2] <= 0.02, "{means:?}");
+}
+
+#[test]
+#[ignore = "measures how far strangers teach a profile"]
+fn strangers_who_stay_or_creep_in() {
+    let Some(all) = recorded() else { return };
+    for (name, run) in [("stays", &[100; 20][..]), ("creeps in", &[20, 40, 60, 80, 100])] {
+        let (mut found, mut runs) = ([0; 3], 0);
+        for seed in 0..SEEDS {
+            let (said, truth, _) = masquerades(&all, run, seed);
+            let theirs: Vec<bool> =
+                said.verdicts.iter().zip(truth).filter(|r| r.1).map(|r| *r.0).collect();
+            for one in theirs.chunks(run.len()) {
+                let hits = [one[0], one[run.len() - 1], one.contains(&true)];
+                found.iter_mut().zip(hits).for_each(|(n, hit)| *n += u32::from(hit));
+                runs += 1;
+            }
+        }
+        println!("{name}: found in the first block, the last, any: {found:?} of {runs}");
+    }
+}
