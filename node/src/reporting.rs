@@ -103,6 +103,7 @@ pub fn report(story: Story<'_>) -> RunReport {
             findings: request.output.as_ref().map(|p| p.display().to_string()),
         },
         accounts: tally.accounts.top(ACCOUNTS),
+        new_devices: tally.digest.told(|id| bundle.as_ref().is_some_and(|b| b.is_new(id))),
         top_entities: top_entities(&mut tally),
         threats,
     }

@@ -14,6 +14,7 @@ mod config;
 mod conn;
 mod console;
 mod deploy;
+mod digest;
 mod evaluate;
 mod feed;
 mod follow;

@@ -13,9 +13,9 @@ use crate::detectors::CATALOGUE;
 use crate::encoder::Encoder;
 use crate::schema::Schema;
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use threat::{DetectorKind, EventClass, Timestamp, codec};
+use threat::{DetectorKind, EntityId, EventClass, Timestamp, codec};
 
 mod class;
 mod reference;
@@ -23,6 +23,10 @@ pub use reference::{REFERENCE_ROWS, Reference, ReferenceRow};
 
 /// Version of the sealed frame's bytes and of its payload's.
 const FORMAT: u8 = 2;
+
+/// Version of a payload that is followed by the entities of each class. A bundle that names none
+/// keeps the earlier version, and so its bytes and its hash.
+const ENTITIES_FORMAT: u8 = 3;
 
 /// Bytes of the words that say what a bundle was trained from: a line, not a report.
 pub const DESCRIPTION_BYTES: usize = 1_024;
@@ -152,6 +156,8 @@ pub struct ClassModels {
     pub rows: u64,
     /// Event time of the first and the last of them.
     pub window: (Timestamp, Timestamp),
+    /// Whose rows they were; none in a bundle that does not say.
+    pub entities: BTreeSet<EntityId>,
 }
 
 impl ClassModels {
@@ -220,6 +226,11 @@ impl Bundle {
         u64::from_le_bytes([a, b, c, d, e, f, g, h])
     }
 
+    /// Whether it is known that no model learnt from a row of this entity.
+    pub fn is_new(&self, entity: EntityId) -> bool {
+        self.classes.values().all(|m| !m.entities.is_empty() && !m.entities.contains(&entity))
+    }
+
     /// The canonical bytes. Refused when the bundle was changed after its hash was computed.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         let content = self.content()?;
@@ -236,10 +247,15 @@ impl Bundle {
         if blake3::hash(&content) != hash {
             return Err(Error::Hash("bundle".into()));
         }
-        let stored: Stored = codec::decode(FORMAT, &content)?;
+        let (stored, mut entities): (Stored, BTreeMap<EventClass, _>) = match content.first() {
+            Some(&FORMAT) => (codec::decode(FORMAT, &content)?, BTreeMap::new()),
+            _ => codec::decode(ENTITIES_FORMAT, &content)?,
+        };
         let classes = stored.classes.into_iter();
-        let classes =
-            classes.map(|(class, s)| Ok((class, ClassModels::load(class, s, stored.seed)?)));
+        let classes = classes.map(|(class, s)| {
+            let entities = entities.remove(&class).unwrap_or_default();
+            Ok((class, ClassModels::load(class, s, stored.seed, entities)?))
+        });
         let bundle = Self {
             version: stored.version,
             hash,
@@ -273,7 +289,11 @@ impl Bundle {
             created_from: self.created_from.clone(),
             classes: classes.collect::<Result<_, Error>>()?,
         };
-        Ok(codec::encode(FORMAT, &stored)?)
+        if self.classes.values().all(|m| m.entities.is_empty()) {
+            return Ok(codec::encode(FORMAT, &stored)?);
+        }
+        let entities: BTreeMap<_, _> = self.classes.iter().map(|(c, m)| (c, &m.entities)).collect();
+        Ok(codec::encode(ENTITIES_FORMAT, &(stored, entities))?)
     }
 }
 

@@ -106,6 +106,11 @@ impl Exceptions {
         self.0.iter().map(|one| (one.id, &one.exception))
     }
 
+    /// Whether what the models say of an event is not to be reported.
+    pub fn hide_models(&self, event: &Event, verdict: &Verdict) -> bool {
+        self.0.iter().any(|one| one.names(MODELS) && one.is_for(event, &blamed(event, verdict)))
+    }
+
     /// What is left of a verdict on an event, if any exception hides some of it. Rules of level
     /// `least` and above make a threat, as [`settle`] has it. `threshold` is the
     /// calibrated one of its class, from which on the models' vote makes a threat.

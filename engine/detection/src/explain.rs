@@ -44,7 +44,7 @@ pub enum Error {
 }
 
 /// As much of a text as of the raw record: examples of open threats stay in memory.
-fn cut(text: &str) -> &str {
+pub(crate) fn cut(text: &str) -> &str {
     &text[..text.floor_char_boundary(RAW_BYTES)]
 }
 

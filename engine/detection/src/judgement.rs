@@ -2,14 +2,15 @@
 //! correlations add their hits, threats are folded, examples kept, everything counted.
 
 use crate::calibration::Budget;
-use crate::ensemble::{rule_threat, settle, thresholds};
+use crate::ensemble::{REPEAT_LIMIT, rule_threat, settle, thresholds};
 use crate::exceptions::{Exceptions, Left};
-use crate::explain::example;
+use crate::explain::{cut, example};
 use crate::features::FeatureBatch;
 use crate::folding::{Folded, Folder, classify};
 use crate::lineage::Lineage;
 use crate::rules::{CorrelationInput, Correlator, Provenance, Released, Resequencer, RuleSet};
-use crate::tally::Tally;
+use crate::summary::summary;
+use crate::tally::{Digest, Tally};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use threat::entropy::mix64;
@@ -17,7 +18,7 @@ use threat::exception::{ExceptionId, Hidden};
 use threat::limits::THREAT_EXAMPLES;
 use threat::{
     Counted, EntityId, Event, EventBatch, EventClass, Example, Severity, SourceNames, ThreatId,
-    Verdict,
+    Verdict, VerdictSource,
 };
 
 /// Entities that rules spoke against: their events teach no model. Beyond this the oldest by id go.
@@ -183,6 +184,7 @@ impl Judgement {
                     ^ u64::from(verdict.threat) << 40,
             );
             let entity = event.entity().id();
+            self.digest(&judged.features, judged.place, entity, &verdict);
             let spoken_against = verdict.rules.iter().any(|h| h.severity > Severity::Low);
             if spoken_against {
                 if self.suspects.len() >= SUSPECTS {
@@ -201,6 +203,26 @@ impl Judgement {
             }
         }
         settled
+    }
+
+    /// Hands an event that the voters judged to the digest, if its device is new to them.
+    fn digest(&mut self, features: &FeatureBatch, place: u32, entity: EntityId, verdict: &Verdict) {
+        let event = &features.batch.events[verdict.event as usize];
+        if verdict.source != VerdictSource::Ml || !Digest::is_of_device(event) {
+            return;
+        }
+        let bundle = features.bundle.as_ref().filter(|bundle| bundle.is_new(entity));
+        let Some(models) = bundle.and_then(|b| b.classes.get(&event.class())) else { return };
+        let budget = self.budget.probability(models.events_per_day());
+        let spent = verdict.score >= self.threshold(features, event.class());
+        if self.tally.digest.count(event, budget, spent, verdict.score)
+            && !verdict.threat
+            && features.repeats[place as usize] < REPEAT_LIMIT
+            && !self.exceptions.hide_models(event, verdict)
+        {
+            let words = cut(&summary(event, &self.lineage)).to_owned();
+            self.tally.digest.keep(event, verdict.score, words);
+        }
     }
 
     /// What exceptions leave of a verdict, if they hide some of it; counts that.

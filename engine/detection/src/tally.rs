@@ -2,8 +2,10 @@
 //! entity, by ground-truth label. All bounded; what finds no room is counted as "others".
 
 mod accounts;
+mod digest;
 mod names;
 pub use accounts::{AccountRisk, Accounts, RiskLevel};
+pub use digest::{Digest, NewDevice, Unusual};
 pub use names::{Names, plain_name};
 
 use crate::drift::Monitor;
@@ -142,6 +144,8 @@ pub struct Tally {
     pub drift: Monitor,
     /// Accounts at risk by their logons.
     pub accounts: Accounts,
+    /// The most unusual events of new devices.
+    pub digest: Digest,
     /// Names of hosts by address.
     pub names: Names,
     /// Verdicts that would be threats but for exceptions; the other counts have them as benign.
@@ -168,6 +172,7 @@ impl Default for Tally {
             labels: BTreeMap::new(),
             drift: Monitor::default(),
             accounts: Accounts::default(),
+            digest: Digest::default(),
             names: Names::default(),
             hidden_verdicts: 0,
             hidden: BTreeMap::new(),

@@ -65,6 +65,7 @@ pub fn page(report: &RunReport) -> String {
                     (charts::timeline(report))
                     (forecasts::section(&report.next))
                     (tables::accounts(report))
+                    (tables::new_devices(report))
                     (tables::entities(report))
                     (charts::scores(report))
                     (findings::section(report))

@@ -5,6 +5,7 @@
 //! Nothing here reads a clock or a file: a report is a value, and the page a function of it.
 
 pub mod accounts;
+pub mod digest;
 pub mod evaluation;
 pub mod explanation;
 pub mod forecasts;

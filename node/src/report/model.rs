@@ -4,7 +4,7 @@ use crate::host::Received;
 pub use actors::detection::threats::Latency;
 use detection::drift::Drift;
 use detection::quality::Note;
-use detection::tally::AccountRisk;
+use detection::tally::{AccountRisk, NewDevice};
 use forecast::Outlook;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -303,6 +303,9 @@ pub struct RunReport {
     pub top_entities: Vec<EntityReport>,
     /// The accounts at risk by their logons, the greatest risk first.
     pub accounts: Vec<AccountRisk>,
+    /// The devices that the bundle learnt nothing from, with their most unusual events.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub new_devices: Vec<NewDevice>,
     /// Ground truth by label, where the capture has any.
     pub labelled: Option<BTreeMap<Text, LabelReport>>,
     /// The voters whose scores of benign events have changed since training.

@@ -9,10 +9,11 @@ pub(crate) mod lines;
 
 use crate::report::RunReport;
 use crate::report::accounts::{advice, factors};
+use crate::report::digest;
 use crate::report::model::{MissingVoter, RunState, SourceReport};
 use crate::report::story::story;
 use crate::report::words::{self, absence, number, percent, plural, span, time, visible};
-use detection::tally::RiskLevel;
+use detection::tally::{NewDevice, RiskLevel};
 pub use incidents::{incident_json, incidents, with_story, with_story_json};
 use incidents::{show_incident, show_story, told_json};
 use lines::Page;
@@ -28,6 +29,9 @@ pub const INCIDENTS_SHOWN: usize = 20;
 
 /// Accounts at high risk that are named; the others are counted.
 const ACCOUNTS_SHOWN: usize = 3;
+
+/// New devices that are named, and events of each; the others are counted.
+const NEW_SHOWN: usize = 3;
 
 /// Exceptions that are named with what they hid; the others are counted.
 const HIDDEN_SHOWN: usize = 5;
@@ -68,6 +72,7 @@ pub fn text(report: &RunReport, style: &Style) -> String {
     voters(&mut page, report);
     hidden(&mut page, report);
     accounts(&mut page, report);
+    new_devices(&mut page, report);
     drifts(&mut page, report);
     load(&mut page, report);
     recall(&mut page, report);
@@ -249,6 +254,32 @@ fn accounts(page: &mut Page, r: &RunReport) {
     }
 }
 
+fn new_devices(page: &mut Page, r: &RunReport) {
+    for new in r.new_devices.iter().take(NEW_SHOWN) {
+        page.note("New", &digest::sentence(new));
+        for event in new.unusual.iter().take(NEW_SHOWN) {
+            let (when, what) = (time(event.time), visible(&event.summary));
+            page.note("", &format!("{when} {what} (score {:.1})", event.score));
+        }
+        if let more @ 1.. = new.unusual.len().saturating_sub(NEW_SHOWN) {
+            page.note("", &format!("and {more} more (--report lists them)"));
+        }
+    }
+    if let Some(more) = digest::further(&r.new_devices, NEW_SHOWN) {
+        page.note("New", &more);
+    }
+}
+
+fn new_device_json(new: &NewDevice) -> Value {
+    let unusual = new.unusual.iter().map(|event| {
+        json!({
+            "at": at(event.time), "score": event.score, "summary": event.summary,
+            "label": event.label,
+        })
+    });
+    json!({ "device": new.device, "events": new.events, "unusual": unusual.collect::<Value>() })
+}
+
 /// The classes whose scores of benign events have changed; which voters and how is in the report.
 fn drifts(page: &mut Page, r: &RunReport) {
     let Some(first) = r.drift.iter().map(|d| d.first).min() else { return };
@@ -336,6 +367,7 @@ pub fn json(report: &RunReport) -> Value {
         "bundle": r.bundle, "budget": r.budget,
         "incidents": incidents, "findings": r.threats.len(), "labelled": r.labelled,
         "drift": r.drift, "accounts": accounts,
+        "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
         "sources": r.sources, "overload": r.overload, "outputs": r.outputs,
     })
 }

@@ -61,6 +61,8 @@ fn hostile() -> RunReport {
         odd_hours: 1,
         journeys: 1,
     });
+    let unusual = vec![detection::tally::Unusual { summary: EVIL.into(), ..Default::default() }];
+    r.new_devices.push(detection::tally::NewDevice { device: EVIL.into(), events: 1, unusual });
     r.labelled =
         Some(std::iter::once((EVIL.into(), node::report::model::LabelReport::default())).collect());
     r.outputs.findings = Some(EVIL.into());

@@ -6,8 +6,9 @@ use crate::calibration::Calibrator;
 use crate::encoder::Encoder;
 use crate::schema::Schema;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
 use std::sync::Arc;
-use threat::{DetectorKind, EventClass, Timestamp};
+use threat::{DetectorKind, EntityId, EventClass, Timestamp};
 
 /// A class in a bundle's content.
 #[derive(Serialize, Deserialize)]
@@ -55,7 +56,12 @@ impl ClassModels {
         })
     }
 
-    pub(super) fn load(class: EventClass, stored: Stored, seed: u64) -> Result<Self, Error> {
+    pub(super) fn load(
+        class: EventClass,
+        stored: Stored,
+        seed: u64,
+        entities: BTreeSet<EntityId>,
+    ) -> Result<Self, Error> {
         let schema_hash = stored.schema.hash();
         let mut metrics = std::collections::BTreeMap::new();
         let mut models = Vec::with_capacity(stored.models.len());
@@ -80,6 +86,7 @@ impl ClassModels {
             reference: stored.reference,
             rows: stored.rows,
             window: stored.window,
+            entities,
         })
     }
 

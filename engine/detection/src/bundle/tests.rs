@@ -46,6 +46,7 @@ fn class() -> ClassModels {
         ensemble: Blend::fit(vec![(forest, 1.0)], 0.0, &said).unwrap(),
         rows: train.len() as u64,
         window: (train.time[0], train.time[299]),
+        entities: BTreeSet::new(),
     }
 }
 
@@ -77,6 +78,18 @@ fn a_bundle_comes_back_whole() {
     );
     assert!(is.model(DetectorKind::Bayes).is_none());
     println!("bundle of two classes: {} bytes", bytes().len());
+}
+
+#[test]
+fn an_entity_is_new_only_where_every_class_names_its_own() {
+    let mut classes = bundle().classes;
+    for (class, id, new) in [(EventClass::Flow, 1, false), (EventClass::Generic, 2, true)] {
+        classes.get_mut(&class).unwrap().entities.insert(EntityId(id));
+        let bytes = Bundle::new(1, SEED, "", classes.clone()).unwrap().encode().unwrap();
+        let back = Bundle::decode(&bytes).unwrap();
+        assert_eq!(back.encode().unwrap(), bytes);
+        assert_eq!([1, 2, 3].map(|id| back.is_new(EntityId(id))), [false, false, new]);
+    }
 }
 
 /// Where a bundle lies that an earlier build wrote.

@@ -2,6 +2,7 @@
 
 use super::{plots, t};
 use crate::report::accounts::{advice, factors};
+use crate::report::digest;
 use crate::report::model::{RunReport, SourceReport};
 use crate::report::words::{
     absence, bytes, cut, drift, duration, number, percent, plural, quality, time, visible_record,
@@ -79,6 +80,35 @@ pub(super) fn accounts(r: &RunReport) -> Markup {
                     td { (advice(a)) }
                 } } }
             } }
+        }
+    }
+}
+
+/// New devices with their most unusual events; nothing where there are none.
+pub(super) fn new_devices(r: &RunReport) -> Markup {
+    if r.new_devices.is_empty() {
+        return html! {};
+    }
+    html! {
+        section #new-devices aria-labelledby="new-devices-h" {
+            h2 #new-devices-h { "New devices" }
+            p.sub { "The models learned nothing from these devices, so their thresholds may not "
+                "fit them. These events are not findings." }
+            @for new in r.new_devices.iter().take(ENTITIES_SHOWN) {
+                p { (digest::sentence(new)) }
+                @if !new.unusual.is_empty() { div.scroll { table {
+                    thead { tr {
+                        th scope="col" { "When" } th.r scope="col" { "Score" }
+                        th scope="col" { "Event" }
+                    } }
+                    tbody { @for event in &new.unusual { tr {
+                        td.n { (time(event.time)) }
+                        td.r { (format!("{:.2}", event.score)) }
+                        td { code { (t(&event.summary)) } }
+                    } } }
+                } } }
+            }
+            @if let Some(more) = digest::further(&r.new_devices, ENTITIES_SHOWN) { p { (more) } }
         }
     }
 }
