@@ -20,8 +20,8 @@ pub struct Finding {
     pub seen: (Timestamp, Timestamp),
     /// How severe it is.
     pub severity: Severity,
-    /// Nobody has closed it.
-    pub is_open: bool,
+    /// When it was closed, if it is.
+    pub closed: Option<Timestamp>,
     /// What analysts say.
     pub label: Option<Classification>,
 }
@@ -32,23 +32,24 @@ pub struct Suspects(BTreeMap<EntityId, Vec<(Timestamp, Timestamp)>>);
 
 impl Suspects {
     /// An attack begins before it is noticed and goes on when its repeats are no news any more: so
-    /// a day around a finding is left out, and all after a grave one for as long as it is open.
+    /// a day around a finding is left out, and all after a grave one until it was closed.
     pub fn add(&mut self, finding: Finding) {
         let is_grave = match finding.label {
             Some(Classification::FalsePositive) => return,
             Some(Classification::TruePositive) => true,
             None => finding.severity >= Severity::High,
         };
-        let until = match finding.is_open && is_grave {
-            true => Timestamp::from_micros(i64::MAX),
-            false => finding.seen.1.plus_secs(DAY),
-        };
+        let mut until = finding.seen.1.plus_secs(DAY);
+        if is_grave {
+            until = until.max(finding.closed.unwrap_or(Timestamp::from_micros(i64::MAX)));
+        }
         self.0.entry(finding.entity).or_default().push((finding.seen.0.plus_secs(-DAY), until));
     }
 
     /// Whether a row may be part of an attack.
     pub fn has(&self, row: &Row) -> bool {
-        let mut spans = self.0.get(&row.entity).into_iter().flatten();
+        let all = row.parties.iter().chain([&row.entity]);
+        let mut spans = all.filter_map(|entity| self.0.get(entity)).flatten();
         spans.any(|(from, until)| (*from..=*until).contains(&row.time))
     }
 }
@@ -66,7 +67,7 @@ pub(crate) fn benign<'a>(
 ) -> (Vec<&'a Row>, usize) {
     let mut rows = recent.rows(class, false);
     let all = rows.len();
-    rows.retain(|row| !suspects.has(row));
+    rows.retain(|row| !row.alarm && !suspects.has(row));
     let left_out = all - rows.len();
     (rows, left_out)
 }
@@ -80,9 +81,7 @@ pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<Row> {
                 == (schema.numeric.len(), schema.categories.len())
         }
     });
-    let (entity, name) = (EntityId(0), threat::Text::default());
-    own.map(|it| Row { entity, name: name.clone(), time: it.time, inputs: it.replay.clone() })
-        .collect()
+    own.map(|it| Row::plain(EntityId(0), it.time, it.replay.clone())).collect()
 }
 
 /// How the rows to learn from are drawn: what the tuner chooses.
@@ -142,18 +141,21 @@ mod tests {
 
     fn row(entity: u64, day: f64) -> Row {
         let (time, inputs) = (Timestamp::default().plus_secs(day * DAY), threat::Replay::default());
-        Row { entity: EntityId(entity), name: "".into(), time, inputs }
+        Row::plain(EntityId(entity), time, inputs)
     }
 
     #[test]
     fn nothing_near_a_finding_is_benign_until_somebody_says_so() {
-        let suspected = |severity, is_open, label| {
+        let suspected = |severity, is_open: bool, label| {
             let (mut all, Row { entity, time, .. }) = (Suspects::default(), row(1, 5.0));
-            all.add(Finding { entity, seen: (time, time), severity, is_open, label });
+            let closed = (!is_open).then_some(row(1, 8.0).time);
+            all.add(Finding { entity, seen: (time, time), severity, closed, label });
+            let by_its_account = Row { parties: [EntityId(2), entity], ..row(2, 5.0) };
+            assert_eq!(all.has(&by_its_account), all.has(&row(1, 5.0)));
             assert!(!all.has(&row(2, 5.0)));
-            [3.0, 4.5, 5.5, 9.0].map(|day| all.has(&row(1, day)))
+            [3.0, 4.5, 7.0, 9.0].map(|day| all.has(&row(1, day)))
         };
-        assert_eq!(suspected(Severity::Low, true, None), [false, true, true, false]);
+        assert_eq!(suspected(Severity::Low, true, None), [false, true, false, false]);
         assert_eq!(suspected(Severity::High, true, None), [false, true, true, true]);
         assert_eq!(suspected(Severity::High, false, None), [false, true, true, false]);
         assert!(suspected(Severity::Low, true, Some(Classification::TruePositive))[3]);

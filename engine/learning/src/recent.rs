@@ -14,6 +14,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::btree_map::Entry;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
+use threat::entity::Entity;
 use threat::entropy::mix64;
 use threat::{EntityId, EventClass, Replay, Text, Timestamp, Verdict, codec};
 
@@ -45,10 +46,24 @@ pub struct Row {
     pub entity: EntityId,
     /// The same for people.
     pub name: Text,
+    /// Whom else a finding about it may name: the host that acted, and the account.
+    pub parties: [EntityId; 2],
+    /// The models that judged it took it for a threat.
+    pub alarm: bool,
+    /// Its source did the like so often that no models make an alarm of it.
+    pub repeated: bool,
     /// When it happened.
     pub time: Timestamp,
     /// Its features.
     pub inputs: Replay,
+}
+
+impl Row {
+    /// One of which no more is known.
+    pub(crate) fn plain(entity: EntityId, time: Timestamp, inputs: Replay) -> Self {
+        let (name, parties) = (Text::default(), [entity; 2]);
+        Self { entity, name, parties, alarm: false, repeated: false, time, inputs }
+    }
 }
 
 /// What names a sample.
@@ -56,7 +71,7 @@ pub struct Row {
 pub struct Shelf {
     /// The class of its events.
     pub class: EventClass,
-    /// It has those that scored high, alarms too; else any but alarms.
+    /// It has those that scored high; else any.
     pub unusual: bool,
     /// Days since 1970.
     pub day: i64,
@@ -84,19 +99,20 @@ impl Recent {
                 }
                 let entity = block.entity[at];
                 let hash = mix64(verdict.inputs ^ mix64(entity.0 ^ time.micros() as u64));
+                let (alarm, repeated) =
+                    (verdict.threat, features.repeats[place as usize] >= REPEAT_LIMIT);
                 let row = || {
-                    let name = features.batch.events[verdict.event as usize].entity().to_string();
+                    let event = &features.batch.events[verdict.event as usize];
+                    let account = event.user.clone().map_or(entity, |it| Entity::User(it).id());
+                    let (name, parties) =
+                        (event.entity().to_string(), [event.actor().id(), account]);
                     let name = name[..name.floor_char_boundary(NAME_BYTES)].into();
-                    Row { entity, name, time, inputs: replay(block, at) }
+                    Row { entity, name, parties, alarm, repeated, time, inputs: replay(block, at) }
                 };
                 let shelf =
                     Shelf { class: *class, unusual: false, day: time.hour().div_euclid(24) };
-                if !verdict.threat {
-                    self.put(shelf, hash, row);
-                }
-                // No models make an alarm of what is repeated so often.
-                let is_news = features.repeats[place as usize] < REPEAT_LIMIT;
-                if is_news && (verdict.threat || verdict.score >= UNUSUAL) {
+                self.put(shelf, hash, row);
+                if !repeated && (alarm || verdict.score >= UNUSUAL) {
                     self.put(Shelf { unusual: true, ..shelf }, hash, row);
                 }
             }
@@ -225,12 +241,7 @@ mod tests {
         for n in numbers {
             let (time, inputs) = (Timestamp::from_micros(n as i64), Replay::default());
             let shelf = Shelf { class: CLASS, unusual: false, day: n as i64 / 10_000 };
-            recent.put(shelf, mix64(n), || Row {
-                entity: EntityId(n),
-                name: "".into(),
-                time,
-                inputs,
-            });
+            recent.put(shelf, mix64(n), || Row::plain(EntityId(n), time, inputs));
         }
         recent
     }

@@ -9,7 +9,7 @@
 use crate::disturbed::disturb;
 use crate::gate::{PROOF, Pairs};
 use crate::preparing::{Suspects, examples};
-use crate::recent::{Row, block};
+use crate::recent::{Row, UNUSUAL, block};
 use crate::scoring::answers;
 use detection::block::Block;
 use detection::bundle::ClassModels;
@@ -93,9 +93,8 @@ impl Trial<'_> {
         }
         let mut seen =
             Evidence { caught: caught.map(|all| share(&all) as f32), ..Evidence::default() };
-        // Without old models nothing has scored high.
-        let rows = if old.is_some() { self.unusual } else { self.benign };
-        let quiet = self.alarms(sides, rows, &mut seen)?;
+        let rows = self.unusual.iter().chain(self.benign).copied().filter(|row| !row.repeated);
+        let (quiet, is_whole) = self.alarms(sides, &rows.collect::<Vec<_>>(), &mut seen)?;
         for label in
             self.labels.iter().filter(|it| it.classification == Classification::TruePositive)
         {
@@ -110,18 +109,20 @@ impl Trial<'_> {
         // Old alarms that nobody has labelled are not known to be false, so they are no pairs.
         // New ones speak against the new models where these are louder in all.
         let louder = if seen.alarms[1] > seen.alarms[0] { quiet.below(0.0) } else { 0.0 };
-        seen.better = catching.above(0.0).midpoint(quiet.above(0.0)) as f32;
+        let quieter = if is_whole { quiet.above(0.0) } else { 0.0 };
+        seen.better = catching.above(0.0).midpoint(quieter) as f32;
         seen.worse = catching.below(-MARGIN).max(louder) as f32;
         Some(seen)
     }
 
-    /// Counts alarms; gives the false ones that the new models spare.
+    /// Counts alarms; gives the false ones that the new models spare, and whether those that they
+    /// add seem to be all there: an alarm on a row that was ordinary stands for many in no sample.
     fn alarms(
         &self,
         sides: [Option<&ClassModels>; 2],
         rows: &[&Row],
         seen: &mut Evidence,
-    ) -> Option<Pairs> {
+    ) -> Option<(Pairs, bool)> {
         let all = block(self.class, rows)?;
         let [old, new] = sides.map(|models| answers(models, &all, &self.budget));
         let mut hours = BTreeMap::new();
@@ -140,7 +141,7 @@ impl Trial<'_> {
                 quiet.add(row.entity, row.time, f64::from(old) - f64::from(new));
             }
         }
-        Some(quiet)
+        Some((quiet, !old.iter().zip(&new).any(|(old, new)| new.threat && old.score < UNUSUAL)))
     }
 }
 

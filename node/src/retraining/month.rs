@@ -193,7 +193,7 @@ impl Site {
             let label =
                 labels.iter().find(|it| it.finding == threat.id).map(|it| it.classification);
             let (entity, seen) = (threat.entity.id(), (threat.first_seen, threat.last_seen));
-            suspects.add(Finding { entity, seen, severity: threat.severity, is_open: true, label });
+            suspects.add(Finding { entity, seen, severity: threat.severity, closed: None, label });
         }
         let (number, trials) = (self.cycles, schedule.trials as usize);
         let cycle = Cycle { number, recent, suspects: &suspects, labels, old, budget, trials };

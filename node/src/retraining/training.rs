@@ -186,11 +186,12 @@ impl Retraining {
 }
 
 fn finding(record: &Record) -> Finding {
+    let changed = record.handling().and_then(|handling| handling.status.stamp());
     Finding {
         entity: record.entity.id(),
         seen: (record.first_seen, record.last_seen),
         severity: record.gravity(),
-        is_open: record.status() != Status::Closed,
+        closed: changed.filter(|_| record.status() == Status::Closed).map(|stamp| stamp.wall),
         label: record.classification(),
     }
 }

@@ -21,7 +21,7 @@ pub fn day(seed: u64, changes: usize) -> Recent {
             history: vec![kind as u16; 2],
         };
         let time = Timestamp::default().plus_secs(n as f64 / 3_000.0 * DAY);
-        let row = Row { entity: EntityId(rng.below(60) as u64), name: "host".into(), time, inputs };
+        let row = Row::plain(EntityId(rng.below(60) as u64), time, inputs);
         recent.put(Shelf { class: CLASS, unusual: false, day: 0 }, rng.next_u64(), || row);
     }
     recent
