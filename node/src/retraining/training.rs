@@ -109,13 +109,19 @@ impl Retraining {
                 }
             }
         }
-        let outcome = self.learn(agreed.clone(), recent).await?;
+        let outcome = self.learn(agreed.clone(), recent).await;
         let Some(now) = self.still(agreed).filter(|_| self.acts()) else { return Ok(()) };
         let (tried, made) = match outcome {
-            Ok((tried, Some(bundle))) => (tried, self.register(&bundle, now.mode).await.map(Some)),
-            Ok((tried, None)) => (tried, Ok(None)),
-            Err(cycle::Error::CalledOff) => return Ok(()),
-            Err(error) => (Vec::new(), Err(error.into())),
+            Ok(Ok((tried, Some(bundle)))) => {
+                // A first bundle takes the place of what each node learnt, also of other classes.
+                let is_whole = tried.iter().all(|it| bundle.classes.contains_key(&it.class));
+                let auto = now.mode == Mode::On && (is_whole || now.active.is_some());
+                (tried, self.register(&bundle, auto).await.map(Some))
+            }
+            Ok(Ok((tried, None))) => (tried, Ok(None)),
+            Ok(Err(cycle::Error::CalledOff)) => return Ok(()),
+            Ok(Err(error)) => (Vec::new(), Err(error.into())),
+            Err(error) => (Vec::new(), Err(error)),
         };
         let problem = made.as_ref().err().map(|error| cut(&error.to_string(), PROBLEM));
         let (classes, bundle) = (tried.iter().map(|it| it.class).collect(), made.ok().flatten());
@@ -178,10 +184,10 @@ impl Retraining {
         told.await.map_err(|_| "training panicked".into())
     }
 
-    async fn register(&self, bundle: &Bundle, mode: Mode) -> Result<u64, Error> {
+    async fn register(&self, bundle: &Bundle, auto: bool) -> Result<u64, Error> {
         *lock(&self.doing) = Some("registering its bundle".into());
         let (fabric, here) = (&self.needs.fabric, &self.needs.me.address);
-        Ok(asking::register(fabric, here, &bundle.encode()?, mode == Mode::On).await?)
+        Ok(asking::register(fabric, here, &bundle.encode()?, auto).await?)
     }
 }
 
