@@ -10,7 +10,7 @@ use store::Store;
 use threat::{Timestamp, lock};
 
 /// Bundles kept in a state folder; older ones make room. A finding is explained by the bundle that
-/// judged it, so this is how many trainings back `explain` reaches.
+/// judged it, so this is how many trainings back `explain` reaches. A cluster's count apart.
 pub const BUNDLES_KEPT: usize = 64;
 
 /// Those of them that labels made of another one. Each change of a label may make one: they give
@@ -47,11 +47,11 @@ impl BundleKeeper for Bundles {
 /// When the store fails, or the bundle cannot be encoded.
 pub fn keep_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
     let bytes = bundle.encode().map_err(|e| Error::Corrupt(e.to_string()))?;
-    put(store, describe(bundle), &bytes).map_err(|e| Error::Storage(e.to_string()))
+    put(store, describe(bundle), &bytes, &[]).map_err(|e| Error::Storage(e.to_string()))
 }
 
 /// Stores a bundle that is of the cluster: `explain` finds it, and a node that starts again does
-/// not take it for what it learnt.
+/// not take it for what it learnt. Those that the cluster has `named` make no room for it.
 ///
 /// # Errors
 /// When the store fails.
@@ -59,16 +59,23 @@ pub fn keep_cluster_bundle(
     store: &Store,
     bundle: &Bundle,
     bytes: &[u8],
+    named: &[[u8; 32]],
 ) -> Result<(), store::Error> {
     let mut metadata = describe(bundle);
     metadata[OF_CLUSTER] = true.into();
-    put(store, metadata, bytes)
+    put(store, metadata, bytes, named)
 }
 
-fn put(store: &Store, metadata: serde_json::Value, bytes: &[u8]) -> Result<(), store::Error> {
+fn put(
+    store: &Store,
+    metadata: serde_json::Value,
+    bytes: &[u8],
+    named: &[[u8; 32]],
+) -> Result<(), store::Error> {
     let _alone = lock(&PUTTING);
     let known = store.view()?.bundles()?;
-    let (is_taught, metadata) = (metadata[LABELLED] == true, metadata.to_string());
+    let kind = |it: &serde_json::Value| (it[LABELLED] == true, it[OF_CLUSTER] == true);
+    let ((is_taught, of_cluster), metadata) = (kind(&metadata), metadata.to_string());
     if known.iter().any(|b| b.metadata == metadata) {
         return Ok(());
     }
@@ -77,7 +84,7 @@ fn put(store: &Store, metadata: serde_json::Value, bytes: &[u8]) -> Result<(), s
     store.put_bundle(store::Bundle { version, hash: [0; 32], metadata, created }, bytes)?;
     let alike = |b: &&store::Bundle| {
         let metadata: serde_json::Value = serde_json::from_str(&b.metadata).unwrap_or_default();
-        (metadata[LABELLED] == true) == is_taught
+        kind(&metadata) == (is_taught, of_cluster) && !named.contains(&b.hash)
     };
     let alike: Vec<&store::Bundle> = known.iter().filter(alike).collect();
     let kept = if is_taught { TAUGHT_KEPT } else { BUNDLES_KEPT - TAUGHT_KEPT };
@@ -147,4 +154,21 @@ pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
         }
     }
     Ok(None)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn new_bundles_push_out_neither_the_active_one_nor_what_was_learnt_here() {
+        let store = Store::with_backend(store::sim::SimDisk::new(1).backend()).unwrap();
+        let hash = |n: u8| *blake3::hash(&[n]).as_bytes();
+        for n in 0..BUNDLES_KEPT as u8 {
+            put(&store, json!({ "id": n, OF_CLUSTER: n > 0 }), &[n], &[hash(1)]).unwrap();
+        }
+        let is_there = |n| store.view().unwrap().blob(hash(n)).unwrap().is_some();
+        assert_eq!([0, 1, 2].map(is_there), [true, true, false]);
+    }
 }

@@ -111,12 +111,17 @@ impl Core {
         bytes: Arc<Vec<u8>>,
     ) -> Result<Result<Arc<Bundle>, String>, Error> {
         let store = Arc::clone(&self.needs.store);
+        let named = self
+            .needs
+            .view
+            .read(|log| log.bundles().all().values().map(|it| it.hash).collect::<Vec<_>>());
+        let named = named.ok_or(Error::Ended)?;
         let kept = tokio::task::spawn_blocking(move || {
             let bundle = match Bundle::decode(&bytes) {
                 Ok(bundle) => bundle,
                 Err(error) => return Ok(Err(error.to_string())),
             };
-            keep_cluster_bundle(&store, &bundle, &bytes)?;
+            keep_cluster_bundle(&store, &bundle, &bytes, &named)?;
             Ok(Ok(Arc::new(bundle)))
         });
         // Bytes on which decoding panics are no bundle.
