@@ -91,6 +91,14 @@ fn answers_about_its_models(at: &Path, port: u16, cookie: &str) {
     let [old, new] = [1, 2].map(|bundle| score(bundle).2["scores"][0].clone());
     assert!(old["line"] == 9 && old["score"].is_null() && new["score"].is_number(), "{old} {new}");
     assert_eq!(score(99).0, 422);
+    let key = json!({ "name": "platform", "role": "platform-operator" });
+    let key = ask(port, "POST /api/v1/keys", cookie, &key).unwrap().2;
+    let key = format!("Authorization: Bearer {}", key["key"].as_str().unwrap());
+    let clear = |flag: &str| {
+        ask(port, &format!("DELETE /api/v1/flags/{flag}"), &key, &Value::Null).unwrap().0
+    };
+    until("it may change flags", || (clear("any") == 204).then_some(()));
+    assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
 }
 
 #[test]

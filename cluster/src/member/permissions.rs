@@ -2,10 +2,8 @@
 
 use crate::control::ControlRequest;
 use crate::fabric::{Permission, Resource};
+use regions::control_log::Command;
 use regions::control_log::limits::EVIDENCE_BYTES;
-use regions::control_log::{Command, STOPPED};
-use regions::orders;
-use regions::rollout::{LEARNING, is_auto_flag};
 
 /// What a request needs.
 pub(super) fn needed(request: &ControlRequest) -> Permission {
@@ -47,11 +45,7 @@ fn resource(command: &Command) -> Resource {
         | Command::ActivatePlaybook { .. }
         | Command::WithdrawPlaybook { .. }
         | Command::PutDocument { .. } => Resource::Playbooks,
-        Command::SetFlag { name, .. } if orders::is_flag(name) => Resource::Regions,
-        Command::SetFlag { name, .. } if is_auto_flag(name) => Resource::Bundles,
-        Command::SetFlag { name, .. } if name.starts_with(LEARNING) => Resource::Bundles,
-        Command::SetFlag { name, .. } if **name == *STOPPED => Resource::Approvals,
-        Command::SetFlag { .. } => Resource::Flags,
+        Command::SetFlag { name, .. } => Resource::of_flag(name),
         Command::AddException(_) | Command::RemoveException(_) => Resource::Threats,
         Command::PutPerson { .. }
         | Command::PutPersonIn { .. }

@@ -1,6 +1,9 @@
 //! What people and programs may do, by their roles. An operator's role is in the certificate: one
 //! without a role is an administrator's. That of whoever signs in is in the control log.
 
+use crate::control_log::STOPPED;
+use crate::orders;
+use crate::rollout::{LEARNING, is_auto_flag};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
@@ -29,6 +32,18 @@ pub enum Resource {
     Keys,
     /// People and programs that sign in, with their roles.
     People,
+}
+
+impl Resource {
+    /// What is changed by a flag: some are orders for regions, models or responses.
+    pub fn of_flag(name: &str) -> Self {
+        match name {
+            _ if orders::is_flag(name) => Self::Regions,
+            _ if is_auto_flag(name) || name.starts_with(LEARNING) => Self::Bundles,
+            STOPPED => Self::Approvals,
+            _ => Self::Flags,
+        }
+    }
 }
 
 /// What a request needs, as `resource:action`.

@@ -9,9 +9,7 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use regions::control_log::access::Caller;
 use regions::control_log::limits::FLAG_BYTES;
-use regions::orders::is_flag;
 use regions::roles::{Permission, Resource};
-use regions::rollout::is_auto_flag;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 use std::collections::BTreeMap;
@@ -246,13 +244,7 @@ impl Shared {
         name: &str,
         value: Option<&str>,
     ) -> Result<StatusCode, Problem> {
-        // Some flags are orders for regions, or say how bundles go on.
-        let needed = match name {
-            name if is_flag(name) => Resource::Regions,
-            name if is_auto_flag(name) => Resource::Bundles,
-            _ => Resource::Flags,
-        };
-        let needed = Permission::Write(needed);
+        let needed = Permission::Write(Resource::of_flag(name));
         if !caller.role.may(needed) {
             let detail = format!("the role {} has no permission for {needed}", caller.role);
             return Err(Problem::new(StatusCode::FORBIDDEN, detail));

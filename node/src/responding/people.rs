@@ -20,6 +20,11 @@ impl Responses {
         if changes && let Err(reason) = caller.may(Permission::Write(Resource::Approvals)) {
             return Said::Failed(reason);
         }
+        if let (Ask::Replay(_), Err(reason)) =
+            (&ask, caller.may(Permission::Write(Resource::Playbooks)))
+        {
+            return Said::Failed(reason);
+        }
         let is_node = matches!(caller.identity.who, Who::Node { .. });
         let name = |told: String| match caller.operator() {
             Some(name) if !is_node => name.to_owned(),

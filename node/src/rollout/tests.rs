@@ -501,9 +501,11 @@ async fn who_was_away_catches_up_and_who_cannot_get_it_is_shown() {
     let refused = eu.member.propose(canary(lost, "eu")).await.unwrap();
     assert!(refused.refusal().is_some(), "no node is ready with it");
     assert_eq!((eu.standing().uses, us.standing().uses), (Some(version), Some(version)));
-    // Blobs are for nodes, and what is no bundle is told.
+    // Models are for who may change them, and what is no bundle is told.
     let ask = message::ModelRequest::Has(*blake3::hash(&bytes).as_bytes());
-    assert!(asking::ask(&operator, "eu-1", &ask, &[]).await.is_err());
+    let analyst = Identity::operator_as("acme", "you", regions::roles::Role::Analyst).unwrap();
+    assert!(asking::ask(&world.fabric(&analyst), "eu-1", &ask, &[]).await.is_err());
+    assert!(asking::ask(&operator, "eu-1", &ask, &[]).await.is_ok());
     let bad = asking::register(&operator, "eu-1", b"no bundle", false).await.unwrap_err();
     assert!(bad.to_string().contains("does not pass its test"), "{bad}");
     let playbook = br#"{"type": "playbook", "spec_version": "cacao-2.0", "name": "isolate",
