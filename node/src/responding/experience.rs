@@ -55,18 +55,24 @@ impl Responses {
         // The last word on a run counts: it may have been undone after it succeeded.
         let runs = self.outcomes().into_iter().map(|it| ((it.at, it.run.clone()), it));
         let runs: BTreeMap<_, Outcome> = runs.collect();
-        let [a, b] = [named(&playbooks, a)?, named(&playbooks, b)?].map(|active| {
-            let own = runs.values().filter(|it| it.playbook == active.playbook.id);
-            own.map(|it| it.success).collect::<Vec<_>>()
+        let ids = [named(&playbooks, a)?, named(&playbooks, b)?].map(|it| &it.playbook.id);
+        let of = |id| runs.values().filter(move |it| it.playbook == id);
+        // What one did before there was the other is of another time.
+        let since = ids.iter().filter_map(|id| Some(of(id.as_str()).next()?.at)).max();
+        let [a, b] = ids.map(|id| {
+            of(id.as_str())
+                .filter(|it| Some(it.at) >= since)
+                .map(|it| it.success)
+                .collect::<Vec<_>>()
         });
         Ok([arm(&a, &b), arm(&b, &a)])
     }
 }
 
-/// The latest run of one is paired with the latest of the other, and so on back in time.
+/// The first run of one is paired with the first of the other, and so on: pairs stay as they are.
 fn arm(own: &[bool], other: &[bool]) -> Arm {
     let mut bet = Bet::default();
-    for (own, other) in own.iter().rev().zip(other.iter().rev()) {
+    for (own, other) in own.iter().zip(other) {
         bet.add(f64::from(*own) - f64::from(*other));
     }
     let succeeded = own.iter().filter(|is| **is).count();
