@@ -25,6 +25,7 @@ threshold, or reported by rules alone, are reported again.
 Examples:
   watchfire label 3f2a9c fp     a false positive
   watchfire label 3f2a9c tp     a true positive
+  watchfire label 3f2a9c expected   right, but harmless: an exception hides the like
   watchfire label 3f2a9c none   remove the label
   watchfire label --list        list all labels
   watchfire label 3f2a9c fp --cluster watchfire-cluster/operator.toml   a threat of a cluster";
@@ -36,6 +37,8 @@ enum LabelArg {
     Tp,
     /// A false positive
     Fp,
+    /// Right, but harmless: add the narrowest exception for 30 days, and teach no model
+    Expected,
     /// No label: remove it
     None,
 }
@@ -67,7 +70,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     crate::runtime()?.block_on(async {
         let findings = findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
         match (&arguments.finding, arguments.label) {
-            (Some(finding), Some(label)) => give(&findings, finding, label, arguments).await?,
+            (Some(finding), Some(label)) => give(findings, finding, label, arguments).await?,
             _ => list(&findings).await?,
         }
         Ok(ExitCode::SUCCESS)
@@ -90,12 +93,17 @@ async fn list(findings: &Findings) -> Result<()> {
     print(&text)
 }
 
-async fn give(findings: &Findings, finding: &str, label: LabelArg, it: &Arguments) -> Result<()> {
+async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments) -> Result<()> {
     let (_, record) = findings.threat(&parse_finding_id(finding)?).await?;
     let (id, before) = (record.id, record.classification());
     let new = match label {
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
+        LabelArg::Expected => {
+            // A state is open once at a time.
+            drop(findings);
+            return crate::exceptions::expect(finding, it.state.clone(), it.cluster.clone()).await;
+        }
         LabelArg::None if before.is_none() => bail!("finding {id} has no label"),
         LabelArg::None => None,
     };

@@ -106,3 +106,15 @@ fn the_first_day_of_a_month_ends_with_models() {
     let told = said(tempfile::tempdir().unwrap().path(), "learning month --days 1");
     assert!(told.contains("on schedule, flow: better"), "{told}");
 }
+
+#[test]
+fn what_is_labelled_as_expected_is_not_told_again() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    said(at, "generate --out day --hours 0.2 --campaign scan");
+    let told = said(at, "detect day/conn.log --state state");
+    let finding = told.split_once("watchfire explain ").unwrap().1.split_whitespace().next();
+    said(at, &format!("label {} expected --state state", finding.unwrap()));
+    let again = said(at, "detect day/conn.log --state state");
+    assert!(told.contains("scans ports") && !again.contains("scans ports"), "{told}{again}");
+}
