@@ -152,7 +152,7 @@ pub struct ClassModels {
     pub ensemble: Blend,
     /// Rows with their expected scores.
     pub reference: Reference,
-    /// Rows that the models learnt from.
+    /// Rows that the models learnt from; of a cycle of learning, the events that those stand for.
     pub rows: u64,
     /// Event time of the first and the last of them.
     pub window: (Timestamp, Timestamp),

@@ -58,7 +58,7 @@ pub fn insights(bundle: &Bundle, recent: &Recent, budget: &Budget) -> Vec<Insigh
         let (earlier, later) = parted(&rows);
         let earlier: Vec<_> =
             earlier.iter().copied().step_by(earlier.len().checked_div(later.len())?).collect();
-        let latest = block(class, later).filter(|rows| models.encoder.fits(&rows.schema))?;
+        let latest = block(class, later)?;
         let scores: Vec<f32> =
             answers(Some(models), &latest, budget).iter().map(|it| it.score).collect();
         let mut unusual = Pairs::default();
@@ -80,7 +80,7 @@ pub fn insights(bundle: &Bundle, recent: &Recent, budget: &Budget) -> Vec<Insigh
 fn importance(models: &ClassModels, rows: &Block, scores: &[f32]) -> Vec<f32> {
     let mut highest: Vec<usize> = (0..rows.len()).collect();
     highest.sort_by(|a, b| scores[*b].total_cmp(&scores[*a]));
-    let mut shares = vec![0.0; rows.schema.width()];
+    let mut shares = vec![0.0; rows.encoded.ncols()];
     for row in highest.into_iter().take(EXPLAINED) {
         for (_, model, _) in &models.models {
             let mut raising = model.explain(rows, row).contributions;

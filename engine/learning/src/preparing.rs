@@ -72,16 +72,17 @@ pub(crate) fn benign<'a>(
     (rows, left_out)
 }
 
-/// The examples of a label that are of a class, as far as they have today's columns.
+/// The examples of a label that are of a class. Labels outlive releases: a category that was added
+/// since is absent in them.
 pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<Row> {
-    let own = label.examples.iter().filter(|example| {
-        example.class == class && {
-            let (schema, inputs) = (schemas::of(class), &example.replay);
-            (inputs.numeric.len(), inputs.categories.len())
-                == (schema.numeric.len(), schema.categories.len())
-        }
+    let own = label.examples.iter().filter(|example| example.class == class);
+    let rows = own.filter_map(|example| {
+        let (schema, mut inputs) = (schemas::of(class), example.replay.clone());
+        inputs.categories.resize(schema.categories.len(), 0);
+        let fits = inputs.numeric.len() == schema.numeric.len();
+        fits.then(|| Row::plain(EntityId(0), example.time, inputs))
     });
-    own.map(|it| Row::plain(EntityId(0), it.time, it.replay.clone())).collect()
+    rows.collect()
 }
 
 /// How the rows to learn from are drawn: what the tuner chooses.

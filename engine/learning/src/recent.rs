@@ -106,8 +106,11 @@ impl Recent {
                     let account = event.user.clone().map_or(entity, |it| Entity::User(it).id());
                     let (name, parties) =
                         (event.entity().to_string(), [event.actor().id(), account]);
+                    // All columns, also those that an earlier bundle does not read.
+                    let categories = block.categories.row(at).to_vec();
+                    let inputs = Replay { categories, ..replay(block, at) };
                     let name = name[..name.floor_char_boundary(NAME_BYTES)].into();
-                    Row { entity, name, parties, alarm, repeated, time, inputs: replay(block, at) }
+                    Row { entity, name, parties, alarm, repeated, time, inputs }
                 };
                 let shelf =
                     Shelf { class: *class, unusual: false, day: time.hour().div_euclid(24) };

@@ -12,7 +12,7 @@ use threat::DetectorKind;
 /// An answer for each row. Where there are no models, or too few vote, nothing is unusual.
 pub fn answers(models: Option<&ClassModels>, block: &Block, budget: &Budget) -> Vec<Answer> {
     let silent = Answer { threat: false, score: 0.0 };
-    let Some(models) = models.filter(|models| models.encoder.fits(&block.schema)) else {
+    let Some(models) = models else {
         return vec![silent; block.len()];
     };
     let block = crate::training::encoded(block, &models.encoder);
