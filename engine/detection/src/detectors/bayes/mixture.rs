@@ -172,18 +172,10 @@ impl Mixture {
         }
     }
 
-    /// Expected log of each component's part (Bishop 10.46) into `parts`, made to sum to 1 there;
-    /// returns the logarithm of what they summed to.
-    fn responsibilities(&self, row: &[f64], base: &[f64], parts: &mut [f64]) -> f64 {
-        for (k, part) in parts.iter_mut().enumerate() {
-            let columns = &self.columns[k * self.width..(k + 1) * self.width];
-            let far: f64 = row
-                .iter()
-                .zip(columns)
-                .map(|(x, c)| (x - c.mean) * (x - c.mean) / c.variance)
-                .sum();
-            *part = base[k] - 0.5 * far;
-        }
+    /// From each component's distance in `parts` to its share of the row (Bishop 10.46); returns
+    /// the logarithm of what the shares summed to.
+    fn responsibilities(base: &[f64], parts: &mut [f64]) -> f64 {
+        parts.iter_mut().zip(base).for_each(|(part, base)| *part = base - 0.5 * *part);
         let most = parts.iter().copied().fold(f64::NEG_INFINITY, f64::max);
         let mut sum = 0.0;
         for part in parts.iter_mut() {
@@ -209,8 +201,16 @@ impl Mixture {
         let mut statistics = Statistics::new(components, self.width);
         let mut parts = vec![0.0; components];
         let mut likelihood = 0.0;
+        let means = by_column(&self.columns, self.width, |c| c.mean);
+        let variances = by_column(&self.columns, self.width, |c| c.variance);
         for row in rows.chunks_exact(self.width) {
-            likelihood += self.responsibilities(row, &base, &mut parts);
+            parts.fill(0.0);
+            for ((x, means), variances) in row.iter().zip(&means).zip(&variances) {
+                for ((far, mean), variance) in parts.iter_mut().zip(means).zip(variances) {
+                    *far += (x - mean) * (x - mean) / variance;
+                }
+            }
+            likelihood += Self::responsibilities(&base, &mut parts);
             for (k, &part) in parts.iter().enumerate() {
                 if part > 0.0 {
                     statistics.add(k, part, row);
@@ -220,6 +220,12 @@ impl Mixture {
         let count = (rows.len() / self.width).max(1);
         (statistics, likelihood / count as f64)
     }
+}
+
+/// For each column, a value of all components: these are then worked on several at once, and each
+/// one's sum keeps its order.
+fn by_column<T>(all: &[T], width: usize, value: impl Fn(&T) -> f64) -> Vec<Vec<f64>> {
+    (0..width).map(|column| all.iter().skip(column).step_by(width).map(&value).collect()).collect()
 }
 
 fn distance(a: &[f64], b: &[f64]) -> f64 {
@@ -247,10 +253,14 @@ fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Stati
     let mut statistics = Statistics::new(components, width);
     for _ in 0..KMEANS_PASSES {
         statistics = Statistics::new(components, width);
+        let (columns, mut far) = (by_column(&centres, width, |c| *c), vec![0.0; components]);
         for row in rows.chunks_exact(width) {
+            far.fill(0.0);
+            for (x, column) in row.iter().zip(&columns) {
+                far.iter_mut().zip(column).for_each(|(far, c)| *far += (x - c) * (x - c));
+            }
             let mut best = (f64::INFINITY, 0);
-            for (k, centre) in centres.chunks_exact(width).enumerate() {
-                let d = distance(row, centre);
+            for (k, &d) in far.iter().enumerate() {
                 if d < best.0 {
                     best = (d, k);
                 }

@@ -241,18 +241,17 @@ impl Tree {
 /// A column that varies among `rows` and a threshold between its extremes that leaves rows on both
 /// sides; `None` when the rows are alike.
 fn choose(sample: &[f32], width: usize, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
-    let mut varying = Vec::with_capacity(width);
-    for column in 0..width {
-        let (mut low, mut high) = (f32::INFINITY, f32::NEG_INFINITY);
-        for &r in rows {
-            let v = sample[r * width + column];
-            low = low.min(v);
-            high = high.max(v);
-        }
-        if low < high && low.is_finite() && high.is_finite() {
-            varying.push((column, low, high));
+    // Row by row, so that several columns are compared at once.
+    let (mut low, mut high) = (vec![f32::INFINITY; width], vec![f32::NEG_INFINITY; width]);
+    for &r in rows {
+        for ((low, high), &v) in low.iter_mut().zip(&mut high).zip(&sample[r * width..]) {
+            *low = if v < *low { v } else { *low };
+            *high = if v > *high { v } else { *high };
         }
     }
+    let mut varying = Vec::with_capacity(width);
+    let all = (0..width).map(|column| (column, low[column], high[column]));
+    varying.extend(all.filter(|(_, low, high)| low < high && low.is_finite() && high.is_finite()));
     let &(column, low, high) = rng.pick(&varying)?;
     let threshold = rng.range(f64::from(low), f64::from(high)) as f32;
     Some((column, if threshold > low { threshold } else { high }))

@@ -64,6 +64,7 @@ impl Memory {
     }
 
     /// The state after `history`, from what is remembered where that helps.
+    #[inline(always)]
     fn state(&mut self, model: &Sequence, entity: EntityId, history: &History) -> State {
         self.clock += 1;
         let place = (u128::from(mix64(entity.0)) * self.sets.len() as u128) >> 64;
@@ -116,16 +117,17 @@ impl SequenceScorer {
     pub fn memory(&mut self) -> &mut Memory {
         &mut self.memory
     }
-}
 
-impl Scorer for SequenceScorer {
-    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
-        out.clear();
-        if block.schema.tokens == 0 {
-            out.resize(block.len(), RowScore::Abstain);
-            return Ok(());
-        }
-        self.model.check_alphabet(block)?;
+    /// [`Self::rows`] in wider registers. Nothing is fused, so that the bits are the same.
+    #[cfg(target_arch = "x86_64")]
+    #[target_feature(enable = "avx2")]
+    fn rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {
+        self.rows(block, out);
+    }
+
+    /// Inlined with all that it calls into a function for each kind of processor.
+    #[inline(always)]
+    fn rows(&mut self, block: &Block, out: &mut Vec<RowScore>) {
         let model = &self.model;
         for ((entity, history), token) in block.entity.iter().zip(&block.history).zip(&block.token)
         {
@@ -133,6 +135,25 @@ impl Scorer for SequenceScorer {
             let class = model.vocabulary.class(*token);
             out.push(RowScore::Score(model.cell.surprise(&state, class, &mut self.logits)));
         }
+    }
+}
+
+impl Scorer for SequenceScorer {
+    #[cfg_attr(target_arch = "x86_64", expect(unsafe_code, reason = "chosen by the processor"))]
+    fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error> {
+        out.clear();
+        if block.schema.tokens == 0 {
+            out.resize(block.len(), RowScore::Abstain);
+            return Ok(());
+        }
+        self.model.check_alphabet(block)?;
+        #[cfg(target_arch = "x86_64")]
+        if std::arch::is_x86_feature_detected!("avx2") {
+            // SAFETY: the processor has what the function is compiled for.
+            unsafe { self.rows_avx2(block, out) };
+            return Ok(());
+        }
+        self.rows(block, out);
         Ok(())
     }
 }
