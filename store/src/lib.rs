@@ -5,6 +5,10 @@
 //! position and what was counted up to it never part. [`Store::view`] reads one consistent state.
 //! There are no decisions here (what a threat is, when to keep an example), no threads and no
 //! clock. The one-writer rule of redb makes `commit` wait for another `commit`.
+//!
+//! Some of what is kept here as bytes has formats of its own. 0.1.0 brought these after `cd5ee86`,
+//! whose own are read unchanged: the content of bundles 3 (with their entities), feature schemas 3
+//! and entity state of kind 15 (habits of accounts), and randomised trees as a labelled model.
 
 mod commit;
 pub mod database;
