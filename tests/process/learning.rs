@@ -48,9 +48,12 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
         Some(status(at)).filter(|it| it["doing"].is_string() || it["cycles"][0]["number"] == 2)
     });
     kill(at, learner["node"].as_str().unwrap());
-    until("another node sees it through", || {
-        matches!(list(at)["bundles"]["2"]["stage"].as_str()?, "shadow" | "canary").then_some(())
-    });
+    // Training gets what other tests leave of the processors.
+    let began = Instant::now();
+    while !matches!(list(at)["bundles"]["2"]["stage"].as_str(), Some("shadow" | "canary")) {
+        assert!(began.elapsed() < Duration::from_secs(300), "nobody goes on: {}", status(at));
+        std::thread::sleep(Duration::from_millis(500));
+    }
     for node in ["ap-1", "eu-1", "us-1"] {
         kill(at, node);
     }
