@@ -128,7 +128,7 @@ proptest! {
         let at = at.index(bytes.len());
         bytes[at] ^= 1 << bit;
         if let Ok(forest) = Forest::decode(&bytes) {
-            let odd = block(1, 3, |_, c| values[c]);
+            let odd = block(1, forest.width, |_, c| values[c % 3]);
             let _ = scores(Arc::new(forest), &odd);
         }
     }
