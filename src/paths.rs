@@ -8,6 +8,7 @@ use indicators::Set;
 use node::host::{Place, Walk, walk};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use unpacking::{Source, Unpacked};
 
 /// Places to read with their sizes, and what cannot be read with its reason.
 pub type Found = (Vec<(Place, Option<u64>)>, Vec<(String, String)>);
@@ -126,10 +127,22 @@ pub fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(entries)
 }
 
+/// The text of a file that a person wrote, also with a byte order mark or in UTF-16.
+pub fn text(path: &Path) -> Result<String> {
+    let read = || -> Result<String> {
+        let source = Source::File(Box::new(std::fs::File::open(path)?));
+        let text = std::io::read_to_string(Unpacked::new(source)?)?;
+        Ok(text.trim_start_matches('\u{feff}').to_owned())
+    };
+    read().with_context(|| path.display().to_string())
+}
+
 /// Reads and checks a bundle file.
 pub fn bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
-    Bundle::decode(&bytes).with_context(|| format!("{}: not a usable bundle", path.display()))
+    Bundle::decode(&bytes).with_context(|| {
+        format!("{}: not a usable bundle; `watchfire train` makes one", path.display())
+    })
 }
 
 /// The state file in the folder asked for, or in the usual one.

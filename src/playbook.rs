@@ -1,6 +1,7 @@
 //! `watchfire playbook`: versions of response playbooks that a cluster agrees on.
 
 use crate::asking::{Common, Output, Printed, print_json, say, say_one};
+use crate::paths;
 use crate::respond::{pair, planned};
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand, ValueEnum};
@@ -152,7 +153,7 @@ pub fn run(what: &Playbook) -> Result<ExitCode> {
 
 fn check(it: &Check) -> Result<ExitCode> {
     let file = it.file.display();
-    let text = std::fs::read_to_string(&it.file).with_context(|| file.to_string())?;
+    let text = paths::text(&it.file)?;
     let report =
         if it.import { response::check::import(&text) } else { response::check::check(&text) };
     let can_run = report.playbook.is_some()
@@ -184,8 +185,7 @@ const fn grade(grade: Grade) -> &'static str {
 async fn replay(it: &Replay) -> Result<ExitCode> {
     let (playbook, days) = (it.playbook.clone(), it.days);
     let is_file = Path::new(&playbook).is_file() || playbook.ends_with(".json");
-    let document = is_file.then(|| std::fs::read_to_string(&playbook)).transpose();
-    let document = document.with_context(|| playbook.clone())?;
+    let document = is_file.then(|| paths::text(Path::new(&playbook))).transpose()?;
     let values = it.values.iter().cloned().collect();
     let replay = message::Replay { playbook, document, days: Some(days), values };
     let all = it.common.open()?.replay_playbook(replay).await?;
@@ -224,15 +224,15 @@ async fn compare(names: [&String; 2], common: &Common) -> Result<ExitCode> {
 
 async fn publish(it: &Publish) -> Result<ExitCode> {
     let file = || it.file.display().to_string();
-    let bytes = std::fs::read(&it.file).with_context(file)?;
+    let text = paths::text(&it.file)?;
     let (cluster, output) = (it.common.open()?, it.common.output);
     if it.plan {
-        say_one(output, "plan", &cluster.plan_playbook(&bytes).await.with_context(file)?)?;
+        say_one(output, "plan", &cluster.plan_playbook(text.as_bytes()).await.with_context(file)?)?;
         return Ok(ExitCode::SUCCESS);
     }
-    let done = cluster.publish_playbook(&bytes).await.with_context(file)?;
+    let done = cluster.publish_playbook(text.as_bytes()).await.with_context(file)?;
     let (name, version) = (&done.name, done.version);
-    let report = response::check::import(&String::from_utf8_lossy(&bytes));
+    let report = response::check::import(&text);
     let is_wrong = report.problems.iter().any(|problem| problem.grade != Grade::Warning);
     say(output, &json!(done), || {
         let next = match is_wrong {

@@ -14,7 +14,7 @@ use node::report::words::{number, visible};
 use node::run::Request;
 use serde_json::json;
 use std::collections::BTreeMap;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use std::sync::Arc;
 use threat::{Incident, Threat, ThreatId};
@@ -90,11 +90,9 @@ pub async fn run(it: &Compare) -> Result<ExitCode> {
 
 impl Compare {
     async fn bundle(&self, name: &str) -> Result<Bundle> {
-        let bytes = match name.parse() {
-            Ok(version) => self.common.open()?.bundle(version).await?,
-            Err(_) => std::fs::read(name).with_context(|| name.to_owned())?,
-        };
-        Bundle::decode(&bytes).with_context(|| name.to_owned())
+        let Ok(version) = name.parse() else { return paths::bundle(Path::new(name)) };
+        let bytes = self.common.open()?.bundle(version).await?;
+        Bundle::decode(&bytes).with_context(|| format!("bundle {version}"))
     }
 
     async fn judge(

@@ -228,3 +228,17 @@ fn an_allowed_playbook_begins_by_itself_once() {
         said.contains("1 of 1 runs succeeded\nneither").then_some(())
     });
 }
+
+#[test]
+fn a_playbook_is_read_however_it_was_saved() {
+    let folder = tempfile::tempdir().unwrap();
+    let run = |arguments: &[&str]| crate::bundle::run(folder.path(), arguments);
+    let marked = format!("\u{feff}{}", run(&["playbook", "sample", "block-address"]).unwrap());
+    let wide: Vec<u8> = marked.encode_utf16().flat_map(u16::to_le_bytes).collect();
+    for bytes in [marked.as_bytes(), &wide] {
+        std::fs::write(folder.path().join("it.json"), bytes).unwrap();
+        assert!(run(&["playbook", "check", "it.json"]).unwrap().contains("it can be run"));
+    }
+    let refused = run(&["bundle", "compare", "it.json", "it.json", "--on", "."]).unwrap_err();
+    assert!(refused.contains("not a usable bundle"), "{refused}");
+}
