@@ -22,6 +22,9 @@ pub type Reports = BTreeMap<u64, Vec<Report>>;
 /// What the names of these flags begin with.
 const AUTO: &str = "bundle.auto.";
 
+/// What the evidence of a step begins with that no person asked for.
+const BY_ITSELF: &str = "{\"auto\":true";
+
 /// The flag that lets the rollout of a bundle continue automatically.
 pub fn auto_flag(version: u64) -> Text {
     Text::from(format!("{AUTO}{version}"))
@@ -100,8 +103,7 @@ impl Trial<'_> {
         let tried = match &self.bundle.stage {
             Stage::Shadow => None,
             Stage::Canary(region) => Some(region),
-            // The log has nothing to go back to from the very first one.
-            Stage::Active if self.age < WATCH_TIME => self.log.bundles().former().map(|_| None)?,
+            Stage::Active if self.age < WATCH_TIME && self.has_way_back() => None,
             _ => return None,
         };
         let sums = self.sums();
@@ -118,6 +120,13 @@ impl Trial<'_> {
         })
     }
 
+    /// From the very first bundle nodes go back to what each has learnt. That does not overrule a
+    /// person who has activated it.
+    fn has_way_back(&self) -> bool {
+        let by_itself = self.bundle.steps.last().is_some_and(|step| step.2.starts_with(BY_ITSELF));
+        by_itself || self.log.bundles().former().is_some()
+    }
+
     fn forward(&self) -> Option<Command> {
         let version = self.version;
         if !self.log.settings().flags().contains_key(&auto_flag(version)) {
@@ -125,7 +134,7 @@ impl Trial<'_> {
         }
         match &self.bundle.stage {
             Stage::Registered => {
-                let evidence = Text::from("{\"auto\":true}");
+                let evidence = Text::from(format!("{BY_ITSELF}}}"));
                 Some(Command::ShadowBundle { version, evidence })
             }
             Stage::Shadow => {
@@ -138,7 +147,7 @@ impl Trial<'_> {
                     return None;
                 }
                 let region = self.canary_region()?;
-                let evidence = Text::from(format!("{{\"auto\":true,\"rows\":{rows}}}"));
+                let evidence = Text::from(format!("{BY_ITSELF},\"rows\":{rows}}}"));
                 Some(Command::CanaryBundle { version, region, evidence })
             }
             Stage::Canary(region) => {
@@ -148,7 +157,7 @@ impl Trial<'_> {
                 if self.age < CANARY_TIME || !enough || sum.using < sum.nodes {
                     return None;
                 }
-                let evidence = Text::from(format!("{{\"auto\":true,{}}}", sum.pairs.told()));
+                let evidence = Text::from(format!("{BY_ITSELF},{}}}", sum.pairs.told()));
                 let expected_epoch = self.log.bundles().epoch();
                 Some(Command::ActivateBundle { version, expected_epoch, evidence })
             }

@@ -144,6 +144,23 @@ fn what_does_worse_is_taken_back_from_every_stage() {
 }
 
 #[test]
+fn the_first_bundle_is_taken_back_unless_a_person_has_activated_it() {
+    for (evidence, left) in [("{\"auto\":true,\"rows\":9}", None), ("by ann", Some(1))] {
+        let (mut bench, mut machine) = (bench(), Controller::new(SETTINGS));
+        let version = register(&mut bench, 1, false);
+        canary(&mut bench, version);
+        bench.run(Command::ActivateBundle {
+            version,
+            expected_epoch: 0,
+            evidence: evidence.into(),
+        });
+        let reports = Reports::from([(5, vec![report(&bench, version, alarming(40))])]);
+        step(&mut machine, 0, &mut bench, &reports);
+        assert_eq!(bench.log.bundles().active(), left);
+    }
+}
+
+#[test]
 fn what_is_late_or_alarms_more_than_other_regions_is_taken_back() {
     let calm = Live { rows: 5_000, alarms: 5, batches: 500, late: 5 };
     let cases = [
