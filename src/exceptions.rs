@@ -153,7 +153,7 @@ pub fn run(what: &Exceptions) -> Result<ExitCode> {
 /// Adds the narrowest exception for a finding that is right and harmless.
 pub async fn expect(finding: &str, state: Option<PathBuf>, cluster: Option<PathBuf>) -> Result<()> {
     let place = Place { state, cluster, printed: Printed { output: Output::Text } };
-    let (finding, reason) = (Some(finding.into()), Some("labelled as expected".into()));
+    let (finding, reason) = (Some(finding.into()), Some(node::operations::EXPECTED.into()));
     let length = length(USUAL).map_err(anyhow::Error::msg)?;
     let (host, account, address, rule, until) = Default::default();
     add(&Add { host, account, address, rule, finding, reason, length, until, place }).await

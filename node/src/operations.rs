@@ -36,7 +36,7 @@ pub use asking::{Answers, Cluster, Node};
 pub use bundles::{BundleStep, Rollouts};
 pub use documents::Documents;
 pub use error::Error;
-pub use exceptions::{Effect, Excepted, now};
+pub use exceptions::{EXPECTED, Effect, Excepted, USUAL_DAYS, now};
 pub use findings::{Findings, MOST, ThreatChange, assignee, grouped, incidents, label_of};
 pub use logs::{Desk, Feed, Piece};
 pub use members::{Barred, MembershipChange, MembershipPlan};

@@ -51,6 +51,8 @@ pub struct App {
     pub replays: bool,
     /// Findings of the last change, to take it back.
     last: Vec<ThreatId>,
+    /// Whether that change added exceptions.
+    excepted: bool,
 }
 
 impl App {
@@ -71,6 +73,7 @@ impl App {
             note: String::new(),
             replays,
             last: Vec::new(),
+            excepted: false,
         }
     }
 
@@ -157,7 +160,7 @@ impl App {
             self.note = "this is a recording: nothing can be changed".into();
             return None;
         }
-        self.last = self.incident()?.threats.clone();
+        (self.last, self.excepted) = (self.incident()?.threats.clone(), false);
         self.note = format!("{words}…");
         Some(Wish::Ask(Asked::Say(self.last.clone(), said, words)))
     }
@@ -166,11 +169,18 @@ impl App {
         let last = std::mem::take(&mut self.last);
         let open =
             Said { status: Some(Status::Open), classification: Some(None), ..Said::default() };
-        (!last.is_empty()).then_some(Wish::Ask(Asked::Say(
-            last,
-            open,
-            "open again, without a label",
-        )))
+        let mut asked = Asked::Say(last.clone(), open, "open again, without a label");
+        if self.excepted {
+            asked = Asked::Expect(last.clone(), false, asked.into());
+        }
+        (!last.is_empty()).then_some(Wish::Ask(asked))
+    }
+
+    fn expect(&mut self) -> Option<Wish> {
+        let closed = Said { status: Some(Status::Closed), ..Said::default() };
+        let Wish::Ask(then) = self.say(closed, "expected, closed")? else { return None };
+        self.excepted = true;
+        Some(Wish::Ask(Asked::Expect(self.last.clone(), true, then.into())))
     }
 
     /// Does what a key is for.
@@ -218,6 +228,7 @@ impl App {
             KeyCode::Char('f') => {
                 return self.say(label(Classification::FalsePositive), "a false positive, closed");
             }
+            KeyCode::Char('e') => return self.expect(),
             KeyCode::Char('u') => return self.take_back(),
             _ => {}
         }

@@ -22,6 +22,7 @@ z               hold what is shown, or go on
 on an incident, open or chosen:
 a               somebody works on it
 t, f            a true positive, a false positive: models learn from it
+e               expected: an exception hides the like for 30 days
 c               closed
 u               take the last of these back: open again, without a label
 

@@ -23,6 +23,8 @@ pub enum Asked {
     Reasons(ThreatId),
     /// To store what an analyst says of findings.
     Say(Vec<ThreatId>, Said, &'static str),
+    /// To add the exceptions for findings or to remove them, and then to go on.
+    Expect(Vec<ThreatId>, bool, Box<Asked>),
 }
 
 /// What it answers.
@@ -123,6 +125,10 @@ async fn answer(findings: &Findings, asked: Asked) -> Result<Told, Error> {
                 text += &format!("\n{node} may know more, and does not answer: {why}\n");
             }
             Ok(Told::Reasons(id, text))
+        }
+        Asked::Expect(ids, expected, then) => {
+            findings.expect(&ids, expected).await?;
+            Box::pin(answer(findings, *then)).await
         }
         Asked::Say(ids, said, words) => {
             let count = ids.len();

@@ -4,6 +4,8 @@ use super::Shared;
 use super::body::Object;
 use super::limits::{DAY_SECS, EXCEPTION_DAYS};
 use super::problem::Problem;
+use crate::findings::parse_finding_id;
+use crate::operations::USUAL_DAYS;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
@@ -19,6 +21,9 @@ use utoipa::ToSchema;
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewException {
+    /// In the place of the next four: the id of a finding that is right and harmless. The
+    /// exception is the narrowest that would have hidden it.
+    finding: Option<String>,
     /// The host that findings are about: a name, an address or a network.
     #[schema(example = "10.0.0.5")]
     host: Option<String>,
@@ -39,7 +44,7 @@ pub struct NewException {
 }
 
 const fn usual_days() -> u16 {
-    30
+    USUAL_DAYS
 }
 
 /// An exception that was added.
@@ -85,16 +90,23 @@ pub async fn except(
     }
     let added = api.clock.wall();
     let given = |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
-    let exception = Exception {
+    let mut named = Exception {
         host: given(new.host),
         account: given(new.account),
         address: given(new.address),
         rules: new.rules.into_iter().map(Text::from).collect(),
-        reason: new.reason.into(),
-        by: caller.name,
-        added,
-        until: added.plus_secs(f64::from(new.days) * DAY_SECS),
+        ..Exception::default()
     };
+    if let Some(finding) = &new.finding {
+        let wrong = |why: String| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why);
+        if named != Exception::default() {
+            return Err(wrong("name a finding, or a host, account, address and rules".into()));
+        }
+        let finding = parse_finding_id(finding).map_err(|error| wrong(error.to_string()))?;
+        named = api.findings.exception_for(&api.findings.threat(&finding).await?.1)?;
+    }
+    let until = added.plus_secs(f64::from(new.days) * DAY_SECS);
+    let exception = Exception { reason: new.reason.into(), by: caller.name, added, until, ..named };
     if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
         let detail = "rules: each has an id or a title";
         return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));

@@ -7,7 +7,8 @@ use super::look::encoded;
 use super::sign_in::{self, within};
 use crate::api::{PROBLEM, Shared};
 use crate::host::web;
-use crate::operations::{assignee, label_of, status};
+use crate::operations::{EXPECTED, assignee, label_of, status};
+use crate::report::words::plural;
 use axum::Router;
 use axum::body::{Body, Bytes, to_bytes};
 use axum::http::header::{CONTENT_TYPE, COOKIE, HOST, HeaderMap, HeaderName, ORIGIN, SET_COOKIE};
@@ -411,6 +412,7 @@ async fn triage(api: &Shared, caller: &Caller, form: &Form) -> Planned {
         "take" => (json!({ "status": "in-progress", "assignee": caller.name }), "taken by you"),
         "tp" => (closed("true_positive"), "labelled as true positive"),
         "fp" => (closed("false_positive"), "labelled as false positive"),
+        "expected" => (json!({ "status": "closed" }), "labelled as expected"),
         "close" => (json!({ "status": "closed" }), "closed"),
         "reopen" => (json!({ "status": "open", "assignee": null }), "opened again"),
         "unlabel" => (json!({ "classification": null }), "without a label again"),
@@ -422,11 +424,30 @@ async fn triage(api: &Shared, caller: &Caller, form: &Form) -> Planned {
         let was = before(record, in_cluster);
         alike.entry(was.to_string()).or_insert((was, Vec::new())).1.push(id.clone());
     }
-    let back = alike.into_values().map(|(was, ids)| change(&ids, &was)).collect();
-    let ids: Vec<String> = records.into_keys().collect();
-    let words = format!(
-        "{} {words}",
-        crate::report::words::plural(ids.len() as u64, "finding", "findings")
-    );
-    Ok((vec![change(&ids, &said)], words, back))
+    let mut back: Vec<Deed> = alike.into_values().map(|(was, ids)| change(&ids, &was)).collect();
+    let ids: Vec<String> = records.keys().cloned().collect();
+    let mut deeds = vec![change(&ids, &said)];
+    if say == "expected" {
+        // A single run closes nothing.
+        if !in_cluster {
+            (deeds, back) = Default::default();
+        }
+        deeds.splice(..0, exceptions(api, records.values().copied())?);
+    }
+    let words = format!("{} {words}", plural(ids.len() as u64, "finding", "findings"));
+    Ok((deeds, words, back))
+}
+
+/// What hides findings like these. Those of several hours share one exception.
+fn exceptions<'a>(
+    api: &Shared,
+    records: impl Iterator<Item = &'a Record>,
+) -> Result<Vec<Deed>, String> {
+    let mut all = BTreeMap::new();
+    for record in records {
+        let named = api.findings().exception_for(record).map_err(|error| error.to_string())?;
+        let body = json!({ "finding": record.id.to_string(), "reason": EXPECTED });
+        all.insert(named.id(), Deed { method: "POST", path: "/api/v1/exceptions".into(), body });
+    }
+    Ok(all.into_values().collect())
 }

@@ -8,7 +8,7 @@ use super::{Ask, Part, Sheet};
 use super::{reasons, responses};
 use crate::api::Shared;
 use crate::explanation::{Depth, Explained};
-use crate::operations::{Error, assignee, grouped};
+use crate::operations::{Error, USUAL_DAYS, assignee, grouped};
 use crate::report::words::{
     cut, duration, number, plural, severity_key, time, visible, visible_record,
 };
@@ -385,6 +385,8 @@ fn label(ask: &Ask, records: &[&Record], alone: bool) -> Part {
                         "True positive " kbd { "t" } }
                     label { input type="radio" name="say" value="fp" data-key="f"; "False positive "
                         kbd { "f" } }
+                    label { input type="radio" name="say" value="expected" data-key="e"; "Expected "
+                        kbd { "e" } }
                     @if given.is_some() { label { input type="radio" name="say" value="unlabel";
                         "None" } }
                 }
@@ -399,6 +401,11 @@ fn label(ask: &Ask, records: &[&Record], alone: bool) -> Part {
                             each label." }
                         li { b { "Rules report it again." } " To stop that, "
                             a href=(except(records)) { "add an exception" } "." }
+                    }
+                    ul.for-expected {
+                        li { "Right, but harmless: the narrowest " a href=(except(records)) {
+                            "exception" } " hides the like for " (USUAL_DAYS) " days." }
+                        li { "No model learns from it." }
                     }
                     ul.for-tp {
                         li { "No false positive moves a threshold above these events." }

@@ -4,6 +4,7 @@ use super::asking::unexpected;
 use super::findings::data;
 use super::{Error, Findings, Outcome};
 use crate::datapath::message::{DataRequest, DataResponse};
+use crate::findings::FindingRef;
 use crate::host::clock::{Clock as _, SystemClock};
 use cluster::control::{ControlRequest, ControlResponse};
 use cluster::fabric::Fabric;
@@ -14,10 +15,16 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::exception::{Exception, ExceptionId, Hidden};
-use threat::{Threat, Timestamp};
+use threat::{Threat, ThreatId, Timestamp};
 
 /// Findings of a cluster that are looked through for what an exception would have hidden.
 const MOST: u32 = 10_000;
+
+/// The reason of the exception for a finding that is labelled as right and harmless.
+pub const EXPECTED: &str = "labelled as expected";
+
+/// Days for which an exception holds where nobody says otherwise.
+pub const USUAL_DAYS: u16 = 30;
 
 /// An exception with what it did.
 #[derive(Clone, Debug, PartialEq, Serialize)]
@@ -137,6 +144,29 @@ impl Findings {
     /// Any [`Error`].
     pub fn exception_for(&self, finding: &Record) -> Result<Exception, Error> {
         Ok(proposed(&self.whole(finding)?))
+    }
+
+    /// Labels findings as right and harmless: adds the narrowest exceptions for them. Where they
+    /// are not `expected` after all, those are removed.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub async fn expect(&self, ids: &[ThreatId], expected: bool) -> Result<(), Error> {
+        let mut all = BTreeMap::new();
+        for id in ids {
+            let named = self.exception_for(&self.threat(&FindingRef::Id(*id)).await?.1)?;
+            all.insert(named.id(), named);
+        }
+        let added = now();
+        let until = added.plus_secs(f64::from(USUAL_DAYS) * 86_400.0);
+        for (id, named) in all {
+            if expected {
+                self.except(Exception { reason: EXPECTED.into(), added, until, ..named }).await?;
+            } else {
+                self.unexcept(&id.to_string()).await?;
+            }
+        }
+        Ok(())
     }
 
     /// What an exception would have hidden of the findings that are kept.
