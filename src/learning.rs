@@ -35,7 +35,7 @@ const LOOK_EVERY: Duration = Duration::from_millis(500);
 pub enum Learning {
     /// Show labels that wait, and what the last cycles found
     Status(Common),
-    /// Show drift, the features that matter, and how the models do on later labels
+    /// Show drift, the features that matter, how the models do on later labels, and new devices
     Inspect(Common),
     /// Run a cycle now, and wait for what it finds; it goes on if you do not
     Run(Common),
@@ -89,7 +89,7 @@ pub fn run(what: &Learning) -> Result<ExitCode> {
 }
 
 fn indented((line, more): (String, Vec<String>)) -> String {
-    format!("  {line}\n    {}", more.join("\n    "))
+    more.iter().fold(format!("  {line}"), |text, line| format!("{text}\n    {line}"))
 }
 
 fn show(common: &Common, status: &Status) -> Result<()> {
@@ -104,10 +104,13 @@ fn show(common: &Common, status: &Status) -> Result<()> {
 }
 
 async fn inspect(common: &Common) -> Result<()> {
-    let seen = common.open()?.insights().await?;
-    say(common.output, &json!(seen), || {
-        let classes = seen.classes.iter().map(words::insight).map(indented);
-        [words::quality(&seen)].into_iter().chain(classes).collect::<Vec<_>>().join("\n")
+    let cluster = common.open()?;
+    let (seen, new) = tokio::try_join!(cluster.insights(), cluster.new_devices())?;
+    let mut value = json!(seen);
+    value["newDevices"] = json!(new);
+    say(common.output, &value, || {
+        let all = seen.classes.iter().map(words::insight).chain(words::new_devices(&new));
+        [words::quality(&seen)].into_iter().chain(all.map(indented)).collect::<Vec<_>>().join("\n")
     })
 }
 

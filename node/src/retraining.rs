@@ -9,6 +9,7 @@ pub mod agreed;
 mod answering;
 pub mod message;
 pub mod month;
+mod newcomers;
 mod scoring;
 mod training;
 pub mod words;
@@ -24,8 +25,10 @@ use cluster::member::{Me, View};
 use cluster::replication::Replication;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
+use detection::tally::Digest;
 use learning::recent::Recent;
 use message::Insights;
+use newcomers::Newcomers;
 use ractor::ActorProcessingErr;
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex};
@@ -67,6 +70,7 @@ pub struct Needs {
 pub struct Retraining {
     needs: Needs,
     recent: Mutex<Recent>,
+    newcomers: Mutex<Newcomers>,
     /// Whether what the disk had is in it.
     loaded: watch::Sender<bool>,
     /// A cycle begins: what it learns from is to be there if it has to begin again.
@@ -82,10 +86,11 @@ pub struct Retraining {
 impl Retraining {
     /// That of a node.
     pub fn new(needs: Needs) -> Arc<Self> {
-        let (recent, loaded, save, doing, insights) = Default::default();
+        let (recent, newcomers, loaded, save, doing, insights) = Default::default();
         Arc::new(Self {
             needs,
             recent,
+            newcomers,
             loaded,
             save,
             doing,
@@ -135,5 +140,9 @@ impl Retraining {
 impl Watch for Retraining {
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], _: Duration) {
         lock(&self.recent).see(features, verdicts, self.needs.clock.wall());
+    }
+
+    fn gathered(&self, digest: &mut Digest) {
+        lock(&self.newcomers).take(digest, self.needs.clock.now());
     }
 }

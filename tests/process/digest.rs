@@ -5,7 +5,7 @@ use std::path::Path;
 use std::process::Command;
 
 /// Connections of one device; one in a hundred goes to another port.
-fn log(device: &str, rows: usize) -> String {
+pub fn log(device: &str, rows: usize) -> String {
     let line = |n: usize| {
         let (port, bytes) = if n % 101 == 100 { (23, 1_300) } else { (443, 300 + n * n % 997) };
         let record = serde_json::json!({

@@ -273,6 +273,7 @@ impl Threats {
             }
         }
         state.view.records += 1;
+        self.watch.gathered(&mut state.judgement.tally.digest);
         // What is not durable is not acknowledged; storage that fails ends the node.
         Ok(self.recorder.record(record).await.map_err(|e| e.to_string())?)
     }

@@ -1,6 +1,7 @@
 //! Who looks at verdicts as they are made, beside what is done with them.
 
 use detection::features::FeatureBatch;
+use detection::tally::Digest;
 use std::sync::Arc;
 use std::time::Duration;
 use threat::Verdict;
@@ -10,6 +11,9 @@ use threat::Verdict;
 pub trait Watch: Send + Sync {
     /// These rows got these verdicts, so long after they were read.
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration);
+
+    /// This was gathered of new devices, and may be taken away. It is called with each record.
+    fn gathered(&self, _digest: &mut Digest) {}
 }
 
 /// Nobody looks.
@@ -24,5 +28,9 @@ impl Watch for Nobody {
 impl<const N: usize> Watch for [Arc<dyn Watch>; N] {
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         self.iter().for_each(|watch| watch.decided(features, verdicts, took));
+    }
+
+    fn gathered(&self, digest: &mut Digest) {
+        self.iter().for_each(|watch| watch.gathered(digest));
     }
 }

@@ -14,8 +14,8 @@ use std::sync::Arc;
 
 /// Show models and learning
 ///
-/// The bundle of each node, the latest cycles with their evidence, labels that wait, and how the
-/// models do on findings that were labelled since.
+/// The bundle of each node, the latest cycles with their evidence, labels that wait, how the
+/// models do on findings that were labelled since, and devices that are new to them.
 #[utoipa::path(
     get,
     path = "/api/ml/model-status",
@@ -25,8 +25,12 @@ use std::sync::Arc;
 )]
 pub async fn model_status(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
     let cluster = api.cluster()?;
-    let (learning, seen, all) =
-        tokio::try_join!(cluster.learning(), cluster.insights(), cluster.rollouts())?;
+    let (learning, seen, all, new) = tokio::try_join!(
+        cluster.learning(),
+        cluster.insights(),
+        cluster.rollouts(),
+        cluster.new_devices()
+    )?;
     let nodes = all.nodes.into_iter().map(|(name, said)| match said {
         Ok(it) => (name, json!({ "region": it.region, "version": it.uses, "bundle": it.bundle })),
         Err(why) => (name, json!({ "unreachable": why.to_string() })),
@@ -37,6 +41,7 @@ pub async fn model_status(State(api): State<Arc<Shared>>) -> Result<Json<Value>,
         "drifted": seen.classes.iter().any(|class| class.drifted),
         "truePositives": seen.true_positives,
         "falsePositives": seen.false_positives,
+        "newDevices": new,
     })))
 }
 

@@ -9,10 +9,11 @@ use crate::retraining::words;
 use maud::{Markup, html};
 use regions::roles::Resource;
 
-/// Both panels; none outside of a cluster.
+/// The panels; none outside of a cluster.
 pub async fn parts(api: &Shared, ask: &Ask) -> Vec<Part> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
-    let (status, seen) = tokio::join!(cluster.learning(), cluster.insights());
+    let (status, seen, new) =
+        tokio::join!(cluster.learning(), cluster.insights(), cluster.new_devices());
     let learning = html! {
         section.panel #learning aria-labelledby="learning-title" {
             header { h2 #learning-title { "Learning" } }
@@ -34,7 +35,19 @@ pub async fn parts(api: &Shared, ask: &Ask) -> Vec<Part> {
             }
         }
     };
-    vec![learning.into(), drift.into()]
+    let new = html! {
+        section.panel #new-devices aria-labelledby="new-devices-title" {
+            header { h2 #new-devices-title { "New devices" } span.more { "these events are not findings" } }
+            @match &new {
+                Ok(new) => div.body.stack {
+                    @if new.devices.is_empty() { p.soft { "None was seen in the last day." } }
+                    @for device in words::new_devices(new) { (told(device)) }
+                },
+                Err(error) => (failed(Some(&error.to_string()))),
+            }
+        }
+    };
+    vec![learning.into(), drift.into(), new.into()]
 }
 
 fn cycles(ask: &Ask, status: &Status) -> Markup {

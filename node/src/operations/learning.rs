@@ -2,12 +2,20 @@
 
 use super::{Cluster, Error};
 use crate::retraining::agreed::{ASKED, MODE, Mode, SCHEDULE, set};
-use crate::retraining::message::{Ask, Insights, Scored, Scoring, Status};
+use crate::retraining::message::{Ask, Insights, NewDevices, Scored, Scoring, Status};
 use crate::rollout::asking;
 use cluster::BoxFuture;
+use cluster::fabric::Fabric;
+use detection::tally::NewDevice;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::timeout;
 use utoipa::ToSchema;
+
+/// How long a node is waited for to name new devices, before a page does without.
+const PATIENCE: Duration = Duration::from_secs(3);
 
 /// Changes to how a cluster learns. What is not named stays.
 #[derive(Clone, Copy, Debug, Default, Deserialize, ToSchema)]
@@ -49,6 +57,27 @@ impl Cluster {
     /// [`Error::NoAnswer`].
     pub async fn insights(&self) -> Result<Insights, Error> {
         self.about_learning(&Ask::Insights).await
+    }
+
+    /// Devices that the models learnt nothing from, with their most unusual events.
+    ///
+    /// # Errors
+    /// [`Error::NoAnswer`].
+    pub async fn new_devices(&self) -> Result<NewDevices, Error> {
+        let ask = |fabric: Arc<Fabric>, address: String| async move {
+            let said = timeout(PATIENCE, asking::learning(&fabric, &address, &Ask::NewDevices));
+            let Ok(said) = said.await else { return Ok(None) };
+            Ok(serde_json::from_slice::<Vec<NewDevice>>(&said?).ok())
+        };
+        let mut all = NewDevices::default();
+        for (node, said) in self.each(ask).await? {
+            match said {
+                Ok(Some(devices)) => all.devices.extend(devices),
+                _ => all.missing.push(node),
+            }
+        }
+        all.devices.sort_by(NewDevice::most_unusual_first);
+        Ok(all)
     }
 
     /// Scores records, without effect.

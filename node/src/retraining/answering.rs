@@ -42,6 +42,11 @@ impl Retraining {
             Ask::Status => to_vec(&self.status().await?)?,
             Ask::Insights => to_vec(&self.insights(FRESH).await?)?,
             Ask::Score(scoring) => to_vec(&self.score(scoring).await?)?,
+            Ask::NewDevices => {
+                let models = self.needs.host.current();
+                let is_new = |entity| models.as_ref().is_some_and(|it| it.is_new(entity));
+                to_vec(&lock(&self.newcomers).told(self.needs.clock.now(), is_new))?
+            }
             Ask::Shelves if is_node => {
                 self.save.notify_one();
                 to_vec(&self.rows().await.shelves())?

@@ -1,6 +1,7 @@
 //! What is asked about learning, and what a node says: JSON behind messages of the control lane.
 
 use super::agreed::Agreed;
+use detection::tally::NewDevice;
 use learning::insight::{Insight, Raised};
 use learning::recent::Shelf;
 use serde::{Deserialize, Serialize};
@@ -22,6 +23,18 @@ pub enum Ask {
     Shelves,
     /// One of them, as it is encoded. Between nodes.
     Rows(Shelf),
+    /// For the devices that are new to the models of this very node.
+    NewDevices,
+}
+
+/// Devices that the models learnt nothing from, as all nodes saw them in the last day or two.
+#[derive(Clone, Debug, Default, PartialEq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct NewDevices {
+    /// That with the most unusual event first.
+    pub devices: Vec<NewDevice>,
+    /// Nodes that did not say theirs.
+    pub missing: Vec<String>,
 }
 
 /// How learning stands.

@@ -1,13 +1,15 @@
 //! Learning in words, the same for terminal and console.
 
 use super::agreed::{Ended, Mode};
-use super::message::{Insights, Status};
+use super::message::{Insights, NewDevices, Status};
+use crate::report::digest;
 use crate::report::words::{number, plural, time, visible};
+use detection::tally::{NewDevice, Unusual};
 use learning::cycle::Tried;
 use learning::insight::{Insight, Raised};
 use learning::trial::Ruling;
 
-/// Features that are named in a line.
+/// Features that are named in a line, and new devices and events of each that are listed.
 const NAMED: usize = 4;
 
 /// What learning does now, and what waits for it.
@@ -103,6 +105,21 @@ pub fn insight(it: &Insight) -> (String, Vec<String>) {
         moved.iter().take(NAMED).map(|f| format!("{} by {:.2}", f.name, f.distance)).collect();
     more.extend((!moved.is_empty()).then(|| format!("moved: {}", moved.join(", "))));
     (line, more)
+}
+
+/// New devices, each with its most unusual events.
+pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
+    let event = |it: &Unusual| {
+        format!("{} {} (score {:.1})", time(it.time), visible(&it.summary), it.score)
+    };
+    let device =
+        |it: &NewDevice| (digest::sentence(it), it.unusual.iter().take(NAMED).map(event).collect());
+    let more = all.devices.len().saturating_sub(NAMED) as u64;
+    let more = (more > 0).then(|| plural(more, "further new device", "further new devices"));
+    let missing = (!all.missing.is_empty())
+        .then(|| format!("New devices of {} are not known.", all.missing.join(", ")));
+    let rest = more.into_iter().chain(missing).map(|line| (line, Vec::new()));
+    all.devices.iter().take(NAMED).map(device).chain(rest).collect()
 }
 
 /// How the models do on what was labelled since they learnt.

@@ -5,6 +5,7 @@
 //! threats: nothing is stored, told or done about them.
 
 use serde::{Deserialize, Serialize};
+use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use threat::{Body, EntityId, Event, Text, Timestamp};
 
@@ -41,6 +42,14 @@ pub struct NewDevice {
     pub unusual: Vec<Unusual>,
 }
 
+impl NewDevice {
+    /// The order in which devices are told.
+    pub fn most_unusual_first(&self, other: &Self) -> Ordering {
+        let top = |it: &Self| it.unusual.first().map_or(0.0, |event| event.score);
+        top(other).total_cmp(&top(self)).then(other.events.cmp(&self.events))
+    }
+}
+
 /// What is gathered of new devices during a run.
 #[derive(Clone, Debug, Default)]
 pub struct Digest {
@@ -48,6 +57,8 @@ pub struct Digest {
     devices: BTreeMap<EntityId, (NewDevice, f64)>,
     /// The highest score first; of equal ones the earlier.
     events: Vec<(EntityId, Unusual)>,
+    /// The score up to which events found no room when some were [handed on](Self::hand_on).
+    floor: f32,
     /// Events of devices that found no room.
     pub turned_away: u64,
 }
@@ -74,7 +85,30 @@ impl Digest {
         let (device, left) = self.devices.entry(entity.id()).or_insert_with(new);
         device.events += 1;
         *left += budget - f64::from(u8::from(spent));
-        score > self.events.get(EVENTS - 1).map_or(ORDINARY, |least| least.1.score)
+        score > self.least().max(self.floor)
+    }
+
+    fn least(&self) -> f32 {
+        self.events.get(EVENTS - 1).map_or(ORDINARY, |least| least.1.score)
+    }
+
+    /// Moves all that was gathered into a digest of a longer time.
+    pub fn hand_on(&mut self, to: &mut Self) {
+        let Self { devices, events, turned_away, .. } = std::mem::take(self);
+        to.turned_away += turned_away;
+        for (id, (device, left)) in devices {
+            if let Some(known) = to.devices.get_mut(&id) {
+                (known.0.events, known.1) = (known.0.events + device.events, known.1 + left);
+            } else if to.devices.len() < DEVICES {
+                to.devices.insert(id, (device, left));
+            } else {
+                to.turned_away += device.events;
+            }
+        }
+        to.events.extend(events.into_iter().filter(|(id, _)| to.devices.contains_key(id)));
+        to.events.sort_by(|a, b| b.1.score.total_cmp(&a.1.score));
+        to.events.truncate(EVENTS);
+        self.floor = to.least();
     }
 
     /// Keeps an event that was counted; the least unusual one makes room.
@@ -97,8 +131,7 @@ impl Digest {
             devices.entry(*id).and_modify(|d| d.0.unusual.push(unusual.clone()));
         }
         let mut all: Vec<NewDevice> = devices.into_values().map(|d| d.0).collect();
-        let top = |d: &NewDevice| d.unusual.first().map_or(0.0, |u| u.score);
-        all.sort_by(|a, b| top(b).total_cmp(&top(a)).then(b.events.cmp(&a.events)));
+        all.sort_by(NewDevice::most_unusual_first);
         all
     }
 }
@@ -118,11 +151,18 @@ mod tests {
     /// What is told of 1,000 events with rising scores, when verdicts have `spent` so many.
     fn told(budget: f64, spent: u16, step: f32) -> Vec<f32> {
         let (mut digest, event) = (Digest::default(), event("10.0.0.1"));
+        let (mut part, mut parts) = (Digest::default(), Digest::default());
         for n in 0..1_000 {
-            if digest.count(&event, budget, n < spent, f32::from(n) * step) {
-                digest.keep(&event, f32::from(n) * step, String::new());
+            for digest in [&mut digest, &mut part] {
+                if digest.count(&event, budget, n < spent, f32::from(n) * step) {
+                    digest.keep(&event, f32::from(n) * step, String::new());
+                }
+            }
+            if n % 100 == 99 {
+                part.hand_on(&mut parts);
             }
         }
+        assert_eq!(parts.told(|_| true), digest.told(|_| true), "handed on piece by piece");
         assert_eq!(digest.told(|_| false), [], "a later bundle learnt from it");
         digest.told(|_| true)[0].unusual.iter().map(|u| u.score).collect()
     }
