@@ -64,6 +64,15 @@ fn an_incident_is_read_and_labelled_in_a_terminal() {
     assert!(incidents().is_empty());
     terminal.press("u", "open again, without a label: done");
     assert_eq!(incidents().len(), 1);
+    let exceptions = || {
+        let cluster = "watchfire-cluster/operator.toml";
+        String::from_utf8(run(at, &["exceptions", "list", "--cluster", cluster]).stdout).unwrap()
+    };
+    terminal.shows(&title[..30]);
+    terminal.press("e", "expected, closed: done");
+    assert!(incidents().is_empty() && exceptions().contains("ws1.corp.example"));
+    terminal.press("u", "open again, without a label: done");
+    assert!(incidents().len() == 1 && exceptions().starts_with("no exceptions"));
     // Far from the cluster it is the same.
     terminal.tmux(&["send-keys", "q"]);
     until("it ends", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
