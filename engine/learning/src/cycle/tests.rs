@@ -86,6 +86,32 @@ fn models_that_have_learnt_a_confirmed_attack_are_dropped() {
 }
 
 #[test]
+fn after_a_change_the_tuner_lets_recent_days_count() {
+    let mut week = Recent::default();
+    for days in 0..8u64 {
+        let mut rng = Rng::new(days);
+        // Two samples fill a day.
+        for seed in [days, days + 100] {
+            for row in day(seed, if days < 5 { usize::MAX } else { 0 }).rows(CLASS, false) {
+                let row = Row { time: row.time.plus_secs(days as f64 * DAY), ..row.clone() };
+                let shelf = Shelf { class: CLASS, unusual: false, day: days as i64 };
+                week.put(shelf, rng.next_u64(), || row);
+            }
+        }
+    }
+    let (recent, suspects, mut trials) = (&week, &Suspects::default(), 0);
+    let cycle =
+        Cycle { number: 1, recent, suspects, labels: &[], old: None, budget: BUDGET, trials: 8 };
+    let mut count = |doing: &str| {
+        trials += usize::from(doing.starts_with("tuning"));
+        true
+    };
+    let tried = cycle.run(&mut count).unwrap().0.remove(0);
+    assert_eq!(trials, 8);
+    assert!(tried.recipe.half_life < Recipe::at(Recipe::USUAL).half_life, "{tried:?}");
+}
+
+#[test]
 #[ignore = "trains 400 times"]
 fn models_of_the_same_kind_of_rows_rarely_replace_each_other() {
     let replaces = |seed: &u64| {
