@@ -2,11 +2,45 @@
 
 use crate::api::{admin, ask, kill};
 use crate::bundle::{list, run, uses};
-use crate::cluster::{Up, ports, until};
+use crate::cluster::{Up, leader, ports, until};
 use crate::conn::Conn;
+use crate::digest;
 use serde_json::{Value, json};
+use std::fs::File;
+use std::io::{Seek, SeekFrom};
 use std::path::Path;
 use std::time::{Duration, Instant};
+
+const NODES: [&str; 3] = ["ap-1", "eu-1", "us-1"];
+
+/// Training gets what other tests leave of the processors.
+const PATIENCE: Duration = Duration::from_secs(300);
+
+/// The logs of all nodes: a step of milliseconds is over before anybody has asked about it.
+struct Logs([File; 3]);
+
+impl Logs {
+    fn from_now_on(at: &Path) -> Self {
+        Self(NODES.map(|node| {
+            let mut log = File::open(at.join(format!("watchfire-cluster/{node}.log"))).unwrap();
+            log.seek(SeekFrom::End(0)).unwrap();
+            log
+        }))
+    }
+
+    fn first_to_say(&mut self, words: &str) -> &'static str {
+        let began = Instant::now();
+        loop {
+            for (node, log) in NODES.into_iter().zip(&mut self.0) {
+                if std::io::read_to_string(log).unwrap().contains(words) {
+                    return node;
+                }
+            }
+            assert!(began.elapsed() < PATIENCE, "nobody says: {words}");
+            std::thread::sleep(Duration::from_millis(2));
+        }
+    }
+}
 
 fn said(at: &Path, line: &str) -> String {
     run(at, &line.split(' ').collect::<Vec<_>>()).unwrap()
@@ -42,26 +76,31 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
     said(at, "generate --out day --hours 6");
     said(at, "send day/dns.log --quiet");
 
+    let mut logs = Logs::from_now_on(at);
     let asked = || ask(port, "POST /api/ml/retraining", &cookie, &Value::Null).unwrap().2;
     assert_eq!([asked(), asked()], [json!({ "cycle": 2 }), json!({ "cycle": 2 })]);
-    let learner = until("it learns", || {
-        Some(status(at)).filter(|it| it["doing"].is_string() || it["cycles"][0]["number"] == 2)
-    });
-    kill(at, learner["node"].as_str().unwrap());
-    // Training gets what other tests leave of the processors.
+    for step in ["gathering rows", "training on dns", "registering its bundle"] {
+        kill(at, logs.first_to_say(&format!("the learning cycle is {step}")));
+    }
     let began = Instant::now();
     while !matches!(list(at)["bundles"]["2"]["stage"].as_str(), Some("shadow" | "canary")) {
-        assert!(began.elapsed() < Duration::from_secs(300), "nobody goes on: {}", status(at));
+        assert!(began.elapsed() < PATIENCE, "nobody goes on: {}", status(at));
         std::thread::sleep(Duration::from_millis(500));
     }
-    for node in ["ap-1", "eu-1", "us-1"] {
+    assert_eq!(status(at)["active"], 1);
+    for node in NODES {
         kill(at, node);
     }
     drop(up);
     let _up = Up::start(at, port, &[]);
-    let began = Instant::now();
+    let (began, mut stages) = (Instant::now(), vec!["canary", "active"]);
     for round in 0.. {
-        if uses(at) == [Some(2); 3] {
+        let stage = list(at)["bundles"]["2"]["stage"].clone();
+        if let Some((place, node)) = stages.iter().position(|it| stage == *it).zip(leader(at)) {
+            stages.remove(place);
+            kill(at, &node);
+        }
+        if !stages.contains(&"active") && uses(at) == [Some(2); 3] {
             break;
         }
         assert!(began.elapsed() < Duration::from_secs(240), "{}", list(at));
@@ -102,6 +141,47 @@ fn answers_about_its_models(at: &Path, port: u16, cookie: &str) {
     };
     until("it may change flags", || (clear("any") == 204).then_some(()));
     assert_eq!(["learning.mode", "responses-stopped"].map(clear), [403; 2]);
+}
+
+#[test]
+fn time_and_labels_begin_cycles_and_new_devices_are_told() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (&folder.path().canonicalize().unwrap(), ports(5));
+    let _up = Up::start(at, port, &[]);
+    let cookie = admin(at, port);
+    let ask = |what: &str, body| ask(port, what, &cookie, &body).unwrap();
+    activate_by_hand(at);
+    std::fs::write(at.join("new.log"), digest::log("10.77.0.2", 200)).unwrap();
+    said(at, "send new.log --quiet");
+    let told = said(at, "learning inspect");
+    assert!(told.contains("10.77.0.2 (200 events): this device is new"), "{told}");
+
+    // The last cycle becomes older than it is.
+    let begins_after = |hours: i64, cause: &str| {
+        let mut last = status(at)["cycles"][0].clone();
+        let number = last["number"].as_u64().unwrap();
+        last["began"] = json!(last["began"].as_i64().unwrap() - hours * 3_600_000_000);
+        let flag = format!("PUT /api/v1/flags/learning.cycle.{number}");
+        assert!(ask(&flag, json!({ "value": last.to_string() })).0 < 300);
+        let next = || Some(status(at)["cycles"][0].clone()).filter(|it| it["number"] == number + 1);
+        assert_eq!(until("the next cycle", next)["cause"], cause);
+    };
+    said(at, "learning run");
+    begins_after(25, "schedule");
+    said(at, "generate --out day --hours 0.2 --campaign scan");
+    said(at, "send day/conn.log --quiet");
+    let finding = until("a finding", || {
+        ask("GET /api/v1/findings", Value::Null).2["threats"][0]["id"].as_str().map(str::to_owned)
+    });
+    said(at, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
+    said(at, "learning set --labels 1");
+    until("the label is known", || (status(at)["truePositives"] == 1).then_some(()));
+    begins_after(2, "labels");
+
+    let expected = |host| json!({ "finding": finding, "host": host, "reason": "our own" });
+    assert_eq!(ask("POST /api/v1/exceptions", expected(Some("10.0.0.1"))).0, 422);
+    let (code, _, added) = ask("POST /api/v1/exceptions", expected(None));
+    assert!(code == 201 && added["scope"].as_str().unwrap().contains("10.20."), "{added}");
 }
 
 #[test]

@@ -28,7 +28,8 @@ use tokio::time::sleep;
 /// How often a node looks whether somebody has asked for a cycle.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Each so many looks it counts labels, which is a pass over all findings.
+/// Each so many looks it counts labels, which is a pass over all findings; and at once when what is
+/// agreed on has changed.
 const COUNT_EVERY: u64 = 60;
 
 const HOUR: Duration = Duration::from_secs(3_600);
@@ -40,6 +41,7 @@ type Outcome = Result<(Vec<Tried>, Option<Bundle>), cycle::Error>;
 
 impl Retraining {
     pub(super) async fn train(self: Arc<Self>) -> Result<(), Error> {
+        let mut before = None;
         for look in 0u64.. {
             *lock(&self.doing) = None;
             sleep(LOOK_EVERY).await;
@@ -48,10 +50,12 @@ impl Retraining {
                 // What is not done is still to be done at the next look.
                 let _unknown = self.needs.view.propose(command).await;
             }
+            let changed = before.replace(agreed.clone()).as_ref() != Some(&agreed);
+            let counts = changed || look % COUNT_EVERY == 0;
             let cause = match agreed.mode {
                 _ if agreed.rolling_out.is_some() => None,
                 _ if agreed.asked => Some(Cause::Asked),
-                Mode::On | Mode::Pinned if look % COUNT_EVERY == 0 => self.due(&agreed).await?,
+                Mode::On | Mode::Pinned if counts => self.due(&agreed).await?,
                 _ => None,
             };
             if let Some(cause) = cause {
@@ -94,7 +98,7 @@ impl Retraining {
     async fn cycle(self: &Arc<Self>, agreed: &Agreed, cause: Cause) -> Result<(), Error> {
         let (number, began) = (agreed.next(), self.needs.clock.wall());
         tracing::info!("learning cycle {number} begins {}", cause.words());
-        *lock(&self.doing) = Some("gathering rows".into());
+        self.does("gathering rows");
         self.save.notify_one();
         let (mut recent, mut missing) = (self.rows().await, 0);
         for peer in self.needs.cluster.peers() {
@@ -134,6 +138,13 @@ impl Retraining {
         Ok(())
     }
 
+    /// Tells people and the log what the cycle is at.
+    fn does(&self, step: &str) {
+        if lock(&self.doing).replace(step.to_owned()).as_deref() != Some(step) {
+            tracing::info!("the learning cycle is {step}");
+        }
+    }
+
     /// These rows with those of another node.
     async fn gather(&self, mut recent: Recent, address: &str) -> Result<Recent, Error> {
         let shelves = asking::learning(&self.needs.fabric, address, &Ask::Shelves).await?;
@@ -166,7 +177,8 @@ impl Retraining {
                 while is_wanted() && clock.now() < until {
                     usage::rest(until.saturating_sub(clock.now()).min(LOOK_EVERY));
                 }
-                (since, *lock(&all.doing)) = (clock.now(), Some(doing.to_owned()));
+                since = clock.now();
+                all.does(doing);
                 is_wanted()
             };
             let cycle = Cycle {
@@ -185,7 +197,7 @@ impl Retraining {
     }
 
     async fn register(&self, bundle: &Bundle, auto: bool) -> Result<u64, Error> {
-        *lock(&self.doing) = Some("registering its bundle".into());
+        self.does("registering its bundle");
         let (fabric, here) = (&self.needs.fabric, &self.needs.me.address);
         Ok(asking::register(fabric, here, &bundle.encode()?, auto).await?)
     }
