@@ -59,12 +59,16 @@ pub struct Answer {
 impl Tails {
     /// The second-highest of the voters' tails; `None` when fewer than two voted.
     pub fn second(&self) -> Option<f32> {
-        let mut tails: Vec<f32> = self.voters.iter().map(|t| t.1).collect();
-        tails.sort_by(|a, b| b.total_cmp(a));
-        if is_live(Mutant::MissingVoteAgrees) && tails.len() == 1 {
-            return tails.first().copied();
+        let (mut first, mut second) = (None, None);
+        for &(_, tail) in &self.voters {
+            let beats = |other: Option<f32>| other.is_none_or(|it| tail.total_cmp(&it).is_gt());
+            if beats(first) {
+                second = first.replace(tail);
+            } else if beats(second) {
+                second = Some(tail);
+            }
         }
-        tails.get(1).copied()
+        second.or_else(|| first.filter(|_| is_live(Mutant::MissingVoteAgrees)))
     }
 
     fn mean(&self, weights: &[(DetectorKind, f32)]) -> Option<f32> {

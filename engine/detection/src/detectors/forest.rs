@@ -55,6 +55,8 @@ pub struct Forest {
     width: usize,
     /// Rows that each tree was grown from.
     sample: usize,
+    /// The sum of path lengths that scores 0.
+    usual: f32,
     trees: Vec<Tree>,
 }
 
@@ -101,7 +103,7 @@ impl Forest {
             }
             Tree::grow(&chosen, width, &mut rng)
         });
-        Ok(Self { width, sample, trees: trees.collect() })
+        Ok(Self::of(width, sample, trees.collect()))
     }
 
     /// Loads a forest and checks that every tree is whole.
@@ -114,12 +116,16 @@ impl Forest {
         }
         let trees = stored.trees.iter().map(|t| Tree::load(t, width, sample));
         let trees = trees.collect::<Result<_, _>>().map_err(invalid)?;
-        Ok(Self { width, sample, trees })
+        Ok(Self::of(width, sample, trees))
+    }
+
+    fn of(width: usize, sample: usize, trees: Vec<Tree>) -> Self {
+        Self { width, sample, usual: trees.len() as f32 * average_path(sample) as f32, trees }
     }
 
     /// Score for a sum of path lengths over all trees.
     fn score_of(&self, lengths: f32) -> f32 {
-        1.0 - lengths / (self.trees.len() as f32 * average_path(self.sample) as f32)
+        1.0 - lengths / self.usual
     }
 
     /// Scores `rows x width` into `out`, in tiles of rows padded to `W` columns.
