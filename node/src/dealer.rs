@@ -1,6 +1,9 @@
 //! Deals batches to the shards of this process, for `detect` and for nodes alike: numbered, with
 //! what is known around their events, and with credits.
 //!
+//! Small batches are joined, so that a message has hundreds of events. That changes no result: each
+//! keeps its number, its models and its rules.
+//!
 //! When a shard has no credit, dealing waits (back-pressure). A barrier tells the threats actor the
 //! positions of all sources before a batch, so that positions, counts and threats are committed
 //! together.
@@ -11,12 +14,40 @@ use actors::detection::threats::{Barrier, ThreatsMessage};
 use actors::detection::{Deal, FeaturesMessage};
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::ports::Clock;
-use detection::features::Surroundings;
+use detection::bundle::Bundle;
+use detection::features::{Around, Surroundings};
 use detection::rules::RuleSet;
+use intake::{BATCH_BYTES, weight};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use std::time::Duration;
 use threat::entropy::mix64;
+use threat::limits::{JOINED_BATCHES, JOINED_EVENTS};
 use threat::{EntityId, EventBatch};
+
+/// Batches that wait for more to be joined with.
+struct Hand {
+    batch: EventBatch,
+    around: Vec<Around>,
+    weight: usize,
+    bundle: Option<Arc<Bundle>>,
+    rules: Arc<RuleSet>,
+    /// When the first was read.
+    read_at: Duration,
+}
+
+impl Hand {
+    fn is_full(&self) -> bool {
+        self.batch.events.len() >= JOINED_EVENTS
+            || self.batch.joined.len() >= JOINED_BATCHES
+            || self.weight >= BATCH_BYTES
+    }
+
+    fn goes_with(&self, bundle: Option<&Arc<Bundle>>, rules: &Arc<RuleSet>) -> bool {
+        self.bundle.as_ref().map(Arc::as_ptr) == bundle.map(Arc::as_ptr)
+            && Arc::ptr_eq(&self.rules, rules)
+    }
+}
 
 /// The dealer.
 pub struct Dealer {
@@ -30,6 +61,9 @@ pub struct Dealer {
     pub dealt: u64,
     /// Times that a shard's credits were gone and dealing stopped.
     pub held_back: u64,
+    /// Events dealt.
+    events: u64,
+    hand: Option<Hand>,
     threats: Inbox<ThreatsMessage>,
     models: ModelHost,
     rules: Arc<dyn Current<RuleSet>>,
@@ -54,6 +88,8 @@ impl Dealer {
             patient,
             dealt: 0,
             held_back: 0,
+            events: 0,
+            hand: None,
             threats,
             models,
             matched: None,
@@ -68,18 +104,46 @@ impl Dealer {
         EntityId(mix64(id.0)).shard(self.shards.len())
     }
 
-    /// Deals a batch that has events. It is dealt whole, or the node ends.
+    /// Deals a batch that has events. It is dealt whole, or the node ends. It may wait here for
+    /// further ones until [`Self::flush`] or a barrier.
     pub async fn deal(&mut self, mut batch: EventBatch) {
         let read_at = self.clock.now();
         batch.sequence = self.dealt;
-        let around = Arc::new(self.surroundings.observe(&batch));
+        if self.patient && !self.models.is_ready(self.dealt, self.events) {
+            self.flush().await;
+            self.models.ready(self.dealt, self.events).await;
+        }
+        let (bundle, rules) = (self.models.bundle_for(self.dealt, self.patient), self.rules());
+        if self.hand.as_ref().is_some_and(|hand| !hand.goes_with(bundle.as_ref(), &rules)) {
+            self.flush().await;
+        }
+        self.dealt += 1;
+        self.events += batch.events.len() as u64;
+        let mut around = self.surroundings.observe(&batch);
+        let weight = batch.events.iter().map(weight).sum();
+        match &mut self.hand {
+            Some(hand) => {
+                hand.batch.join(batch);
+                hand.around.append(&mut around);
+                hand.weight += weight;
+            }
+            None => self.hand = Some(Hand { batch, around, weight, bundle, rules, read_at }),
+        }
+        if self.hand.as_ref().is_some_and(Hand::is_full) {
+            self.flush().await;
+        }
+    }
+
+    /// Sends what waits here to the shards: no more is at hand.
+    pub async fn flush(&mut self) {
+        let Some(Hand { batch, around, bundle, rules, read_at, .. }) = self.hand.take() else {
+            return;
+        };
         let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
         for (row, event) in (0u32..).zip(&batch.events) {
             rows.entry(self.shard(event.entity().id())).or_default().push(row);
         }
-        let bundle = self.models.bundle_for(self.dealt, self.patient).await;
-        let rules = self.rules();
-        let (batch, parts) = (Arc::new(batch), rows.len());
+        let (batch, around, parts) = (Arc::new(batch), Arc::new(around), rows.len());
         for (shard, rows) in rows {
             let (batch, around, bundle) = (Arc::clone(&batch), Arc::clone(&around), bundle.clone());
             let rules = Arc::clone(&rules);
@@ -90,7 +154,6 @@ impl Dealer {
                 to.send(refused.into_message()).await;
             }
         }
-        self.dealt += 1;
     }
 
     /// The rules for the next batch; correlations learn of others before they get it.
@@ -106,7 +169,8 @@ impl Dealer {
     }
 
     /// Has everything recorded that was dealt since the last barrier: all sources stand so now.
-    pub fn barrier(&self, positions: Barrier) {
+    pub async fn barrier(&mut self, positions: Barrier) {
+        self.flush().await;
         let message = ThreatsMessage::Barrier(self.dealt, positions);
         // Without a threats actor the node is ending; its supervisor says why.
         let _ending = self.threats.send(message).is_err();

@@ -358,6 +358,11 @@ impl Input {
         }
     }
 
+    /// Whether reading on may take any time, as from a pipe.
+    pub const fn may_stall(&self) -> bool {
+        self.sorting.is_none() && matches!(self.reader, Some(Reader::Once(_)))
+    }
+
     /// How long to wait before looking again when there is nothing.
     pub const fn poll_interval(&self) -> Duration {
         match self.reader {

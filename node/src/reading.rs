@@ -151,14 +151,18 @@ impl Reading {
                             && !batch.events.is_empty()
                         {
                             self.dealer.deal(batch).await;
-                            self.barrier_if_due()?;
+                            if self.inputs.iter().any(Input::may_stall) {
+                                self.dealer.flush().await;
+                            }
+                            self.barrier_if_due().await?;
                             self.publish();
                         }
                     }
                     Choice::Again => {}
                     Choice::Ended => break,
                     Choice::Idle => {
-                        self.barrier_if_due()?;
+                        self.dealer.flush().await;
+                        self.barrier_if_due().await?;
                         let soonest = self.inputs.iter().map(Input::poll_interval).min();
                         tokio::select! {
                             () = tokio::time::sleep(soonest.unwrap_or(POLL_INTERVAL)) => {}
@@ -167,7 +171,7 @@ impl Reading {
                     }
                 }
             }
-            self.barrier()?;
+            self.barrier().await?;
             self.publish();
             Ok(self.dealer.dealt)
         })
@@ -264,14 +268,14 @@ impl Reading {
         done
     }
 
-    fn barrier_if_due(&mut self) -> Result<(), Error> {
+    async fn barrier_if_due(&mut self) -> Result<(), Error> {
         if self.clock.now().saturating_sub(self.last_barrier) < BARRIER_EVERY {
             return Ok(());
         }
-        self.barrier()
+        self.barrier().await
     }
 
-    fn barrier(&mut self) -> Result<(), Error> {
+    async fn barrier(&mut self) -> Result<(), Error> {
         let mut positions = BTreeMap::new();
         for input in &self.inputs {
             if let Some(position) = input.position()? {
@@ -282,7 +286,7 @@ impl Reading {
         let barrier = (self.dealer.dealt, Arc::new(positions));
         // A record takes a write to the disk, also one of nothing.
         if self.said.as_ref() != Some(&barrier) {
-            self.dealer.barrier(Arc::clone(&barrier.1));
+            self.dealer.barrier(Arc::clone(&barrier.1)).await;
             self.said = Some(barrier);
         }
         Ok(())

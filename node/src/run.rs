@@ -19,13 +19,14 @@ use actors::ports::{Buggify, Clock, Off, Threads};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::exceptions::Exceptions;
-use detection::rules::RuleSet;
+use detection::rules::{RESEQUENCE_BATCHES, RuleSet};
 use learning::{CLASS_MIN_ROWS, Settings};
 use std::io::Read;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::Store;
+use threat::limits::{JOINED_BATCHES, SHARD_CREDITS};
 use threat::{Label, SourceId, Text, Threat};
 use tokio::sync::{oneshot, watch};
 
@@ -342,6 +343,8 @@ fn parts(
 
 /// Shards at most: more threads than this wait for the one that reads and the one that folds.
 const MAX_SHARDS: usize = 16;
+
+const _: () = assert!(MAX_SHARDS * SHARD_CREDITS * JOINED_BATCHES < RESEQUENCE_BATCHES);
 
 /// As many as were asked for, or as there are processors.
 pub fn shards(wanted: usize) -> usize {

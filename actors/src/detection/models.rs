@@ -12,7 +12,6 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::EventClass;
 use threat::Label;
-use threat::limits::SHARD_CREDITS;
 use tokio::sync::watch;
 
 /// Keeps bundles by their hash, where `watchfire explain` finds them again.
@@ -22,9 +21,9 @@ pub trait BundleKeeper: Send + Sync {
 }
 
 /// Batches between the start of a training and the use of its bundle, and the most that a patient
-/// source deals ahead of the verdicts while models learn, so that the boundary is always ahead
-/// and is the same for any number of shards. Twice the batches that one shard holds.
-pub const ADOPTION: u64 = 2 * SHARD_CREDITS as u64;
+/// source deals ahead of the verdicts while a training may begin, so that the boundary is always
+/// ahead and is the same for any number of shards.
+pub const ADOPTION: u64 = 16;
 
 #[derive(Clone, Debug, Default)]
 struct State {
@@ -40,7 +39,18 @@ struct State {
     made: Option<Arc<Bundle>>,
     /// Batches judged, while models learn from them.
     settled: Option<u64>,
+    /// No training begins before so many events are judged.
+    quiet_until: u64,
     failures: u64,
+}
+
+impl State {
+    /// Whether the bundle for a batch is known and here, when so many events came before it.
+    fn is_ready(&self, sequence: u64, events: u64) -> bool {
+        let near = self.settled.is_none_or(|next| sequence < next + ADOPTION);
+        let here = self.due.is_none_or(|due| sequence < due) || self.made.is_some();
+        (near || events < self.quiet_until) && here
+    }
 }
 
 /// Shared by the dealer and whoever trains. Cheap to clone.
@@ -62,9 +72,10 @@ impl ModelHost {
         Self { state: Arc::new(watch::Sender::new(state)) }
     }
 
-    /// All batches before this one are judged, and what follows from them is announced.
-    pub fn settled(&self, next: u64) {
-        self.state.send_modify(|s| s.settled = s.settled.max(Some(next)));
+    /// All batches before this one are judged, and what follows from them is announced. No
+    /// further training begins before `quiet_until` events are judged.
+    pub fn settled(&self, next: u64, quiet_until: u64) {
+        self.state.send_modify(|s| (s.settled, s.quiet_until) = (Some(next), quiet_until));
     }
 
     /// The last bundle that was made, as it was before labels taught it: the next one goes on from
@@ -148,18 +159,21 @@ impl ModelHost {
         });
     }
 
-    /// The bundle for batch `sequence`. A patient source waits for one that is due; the others go
-    /// on with what there is.
-    pub async fn bundle_for(&self, sequence: u64, patient: bool) -> Option<Arc<Bundle>> {
-        if patient {
-            let mut changes = self.state.subscribe();
-            let ready = |s: &State| {
-                let known = s.settled.is_none_or(|next| sequence < next + ADOPTION);
-                known && (s.due.is_none_or(|due| sequence < due) || s.made.is_some())
-            };
-            // The sender lives in `self`, so the wait ends with a state that is ready.
-            let _ended = changes.wait_for(ready).await.is_err();
-        }
+    /// Whether a patient source may deal batch `sequence`, after so many `events`.
+    pub fn is_ready(&self, sequence: u64, events: u64) -> bool {
+        self.state.borrow().is_ready(sequence, events)
+    }
+
+    /// Waits for that. All batches before it have to be on their way.
+    pub async fn ready(&self, sequence: u64, events: u64) {
+        let mut changes = self.state.subscribe();
+        // The sender lives in `self`, so the wait ends with a state that is ready.
+        let _ended = changes.wait_for(|s| s.is_ready(sequence, events)).await.is_err();
+    }
+
+    /// The bundle for batch `sequence`. A patient source takes a new one when it is due, the others
+    /// as soon as it is there.
+    pub fn bundle_for(&self, sequence: u64, patient: bool) -> Option<Arc<Bundle>> {
         self.state.send_if_modified(|s| {
             let take = s.made.is_some() && s.due.is_none_or(|due| !patient || sequence >= due);
             if take {
@@ -254,16 +268,23 @@ mod tests {
     async fn a_patient_source_waits_for_what_is_due_and_no_earlier() {
         let host = ModelHost::new(None);
         host.announce(10);
-        assert!(host.bundle_for(9, true).await.is_none());
+        assert!(host.is_ready(9, 0));
         let waiting = tokio::spawn({
             let host = host.clone();
-            async move { host.bundle_for(10, true).await }
+            async move { host.ready(10, 0).await }
         });
         tokio::task::yield_now().await;
         assert!(!waiting.is_finished());
-        assert!(host.bundle_for(11, false).await.is_none(), "an impatient one goes on");
         host.finish(None);
-        assert!(waiting.await.unwrap().is_none());
+        waiting.await.unwrap();
         assert_eq!(host.failures(), 1);
+    }
+
+    #[test]
+    fn a_patient_source_runs_ahead_while_no_training_can_begin() {
+        let host = ModelHost::learning(None);
+        host.settled(4, 2_000);
+        assert!(host.is_ready(500, 1_999) && !host.is_ready(500, 2_000));
+        assert!(host.is_ready(3 + ADOPTION, 9_000) && !host.is_ready(4 + ADOPTION, 9_000));
     }
 }

@@ -159,8 +159,9 @@ impl Threats {
             .collect();
         // The credit goes back when the batch is settled, so that parts waiting for a slower shard
         // stay bounded too.
-        state.slips.push_back((batch.sequence, slip));
-        state.read_at.insert(batch.sequence, read_at);
+        let last = batch.sequence + batch.joined.len().saturating_sub(1) as u64;
+        state.slips.push_back((last, slip));
+        state.read_at.insert(last, read_at);
         state.judgement.exceptions = self.exceptions.now();
         state.judgement.push(&batch, parts, judged);
         // One by one: a record between two batches must not hold threats of the later one.
@@ -177,7 +178,7 @@ impl Threats {
     }
 
     async fn settled(&self, state: &mut State, settled: Settled) -> Result<(), ActorProcessingErr> {
-        let sequence = settled.batch.sequence;
+        let sequence = settled.sequence;
         state.next = sequence + 1;
         if let Some(read_at) = state.read_at.remove(&sequence) {
             state.latencies.push_back(self.clock.now().saturating_sub(read_at));
@@ -185,18 +186,18 @@ impl Threats {
                 state.latencies.pop_front();
             }
         }
-        let events = settled.batch.events.len() as u64;
+        let events = settled.span.rows.len() as u64;
         let view = &mut state.view;
         view.events += events;
         view.threats += settled.threats.len() as u64;
         view.batches += 1;
         // A log whose clock is years ahead must not end the hours of all others.
-        let latest = settled.batch.latest().map(|latest| latest.min(self.clock.wall()));
+        let latest = settled.latest.map(|latest| latest.min(self.clock.wall()));
         state.newest = state.newest.max(latest);
         state.record.accounted.push(Accounted {
-            source: settled.batch.source,
-            segment: settled.batch.segment,
-            end_offset: settled.batch.end_offset,
+            source: settled.span.source,
+            segment: settled.span.segment,
+            end_offset: settled.span.end_offset,
             events,
             threats: settled.threats,
             folded: settled.folded,
@@ -204,7 +205,7 @@ impl Threats {
         });
         state.record.new.extend(settled.new);
         for ((hour, counted), count) in settled.hours {
-            let key = (settled.batch.source, hour, counted);
+            let key = (settled.span.source, hour, counted);
             *state.record.hours.entry(key).or_default() += count;
         }
         for (id, hidden) in settled.hidden {
@@ -247,7 +248,10 @@ impl Threats {
             train(learner.clone(), state.sample.blocks(), settings);
         }
         // After the announcement: whoever deals may go on only when it is known.
-        host.settled(sequence + 1);
+        host.settled(
+            sequence + 1,
+            state.view.events.saturating_add(state.plan.lacks(&state.sample)),
+        );
     }
 
     async fn record(
@@ -289,7 +293,7 @@ impl Threats {
         let told = Final {
             tally: std::mem::take(&mut state.judgement.tally),
             threats: state.judgement.folder.open().cloned().collect(),
-            learnt_rows: state.sample.seen().values().copied().max().unwrap_or(0),
+            learnt_rows: state.sample.most(),
             turned_away: state.judgement.folder.turned_away(),
             latency: Latency::of(&state.latencies),
         };

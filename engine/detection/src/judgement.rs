@@ -17,8 +17,8 @@ use threat::entropy::mix64;
 use threat::exception::{ExceptionId, Hidden};
 use threat::limits::THREAT_EXAMPLES;
 use threat::{
-    Counted, EntityId, Event, EventBatch, EventClass, Example, Severity, SourceNames, ThreatId,
-    Verdict, VerdictSource,
+    Counted, EntityId, Event, EventBatch, EventClass, Example, Severity, SourceNames, Span,
+    ThreatId, Timestamp, Verdict, VerdictSource,
 };
 
 /// Entities that rules spoke against: their events teach no model. Beyond this the oldest by id go.
@@ -40,8 +40,12 @@ pub struct Judged {
 /// A batch that is judged for good.
 #[derive(Debug)]
 pub struct Settled {
-    /// The batch.
-    pub batch: Arc<EventBatch>,
+    /// Its number.
+    pub sequence: u64,
+    /// Where it is from.
+    pub span: Span,
+    /// The greatest event time in it.
+    pub latest: Option<Timestamp>,
     /// The events whose verdicts are threats, by their place in the batch.
     pub threats: Vec<u32>,
     /// The threats that those became part of, with the event's place in the batch.
@@ -83,7 +87,7 @@ pub struct Judgement {
     suspects: BTreeSet<EntityId>,
     lineage: Lineage,
     sources: SourceNames,
-    batches: BTreeMap<u64, Arc<EventBatch>>,
+    batches: BTreeMap<u64, Span>,
     /// Complete and in order, to be settled one by one.
     released: VecDeque<Released<Judged>>,
 }
@@ -121,14 +125,18 @@ impl Judgement {
         self.folder.restore(threats);
     }
 
-    /// Takes one of the `parts` parts of a batch. Call [`Self::settle_next`] until it has no more.
-    pub fn push(&mut self, batch: &Arc<EventBatch>, parts: usize, judged: Vec<Judged>) {
-        self.batches.insert(batch.sequence, Arc::clone(batch));
-        let items = judged.into_iter().map(|j| (j.features.rows[j.place as usize], j));
+    /// Takes one of the `parts` parts of a batch, or of several that are joined; its rows ascend.
+    /// Call [`Self::settle_next`] until it has no more.
+    pub fn push(&mut self, batch: &EventBatch, parts: usize, judged: Vec<Judged>) {
+        let mut items = judged.into_iter().map(|j| (j.verdict.event, j)).peekable();
         let mut released = Vec::new();
-        // A part of a batch that was given up comes too late to count; the resequencer counts it.
-        if self.resequencer.push(batch.sequence, parts, items, &mut released).is_err() {
-            return;
+        for (sequence, span) in (batch.sequence..).zip(batch.spans()) {
+            let own = std::iter::from_fn(|| items.next_if(|(row, _)| *row < span.rows.end));
+            match self.resequencer.push(sequence, parts, own, &mut released) {
+                Ok(()) => drop(self.batches.insert(sequence, span)),
+                // A part of a batch that was given up comes too late to count.
+                Err(_) => while items.next_if(|(row, _)| *row < span.rows.end).is_some() {},
+            }
         }
         self.released.extend(released);
     }
@@ -138,14 +146,16 @@ impl Judgement {
     pub fn settle_next(&mut self) -> Option<Settled> {
         loop {
             let batch = self.released.pop_front()?;
-            let Some(events) = self.batches.remove(&batch.sequence) else { continue };
-            return Some(self.settle(events, batch.items.into_iter().map(|(_, j)| j)));
+            let Some(span) = self.batches.remove(&batch.sequence) else { continue };
+            return Some(self.settle(batch, span));
         }
     }
 
-    fn settle(&mut self, batch: Arc<EventBatch>, items: impl Iterator<Item = Judged>) -> Settled {
+    fn settle(&mut self, batch: Released<Judged>, span: Span) -> Settled {
         let mut settled = Settled {
-            batch,
+            sequence: batch.sequence,
+            span,
+            latest: None,
             threats: Vec::new(),
             folded: Vec::new(),
             verdicts: 0,
@@ -155,8 +165,9 @@ impl Judgement {
             hours: BTreeMap::new(),
             hidden: BTreeMap::new(),
         };
-        for judged in items {
-            let event = &judged.features.batch.events[judged.verdict.event as usize];
+        for (row, judged) in batch.items {
+            let event = &judged.features.batch.events[row as usize];
+            settled.latest = settled.latest.max(Some(event.time));
             let mut verdict = judged.verdict;
             let least = rule_threat(event, &judged.features.windows[judged.place as usize]);
             if let Some(input) = &judged.correlation {
@@ -198,7 +209,7 @@ impl Judgement {
                 settled.lessons.push((Arc::clone(&judged.features), judged.place));
             }
             if told.threat {
-                settled.threats.push(told.event);
+                settled.threats.push(row - settled.span.rows.start);
                 self.fold(&judged.features, judged.place, told, &mut settled);
             }
         }
@@ -265,13 +276,16 @@ impl Judgement {
             }
             Folded::Grown(id) => id,
         };
-        settled.folded.push((id, verdict.event));
+        // Nothing that is kept depends on which batches were joined.
+        let row = verdict.event - settled.span.rows.start;
+        settled.folded.push((id, row));
         let kept = self.examples.entry(id).or_default();
         if *kept < THREAT_EXAMPLES {
             *kept += 1;
-            let source = self.sources.get(features.batch.source);
+            let source = self.sources.get(settled.span.source);
             let source = source.as_deref().unwrap_or("?");
             let mut example = example(features, place as usize, verdict, source, &self.lineage);
+            example.verdict.event = row;
             self.provenance.sign(&mut example.verdict.rules);
             settled.examples.push((id, example));
         }

@@ -65,6 +65,11 @@ impl Sample {
         self.classes.iter().map(|(&c, r)| (c, r.seen)).collect()
     }
 
+    /// Rows seen so far of the class that has most.
+    pub fn most(&self) -> u64 {
+        self.classes.values().map(|rows| rows.seen).max().unwrap_or(0)
+    }
+
     /// The sample as blocks without encoding.
     pub fn blocks(&self) -> BTreeMap<EventClass, Block> {
         self.classes.iter().filter_map(|(&c, r)| Some((c, r.block()?))).collect()
@@ -149,17 +154,20 @@ impl Plan {
     /// them were tried: on a public capture of a hundred thousand records with nothing known in it
     /// they told of twenty hosts, and these told of none.
     pub fn due(&mut self, sample: &Sample) -> bool {
-        let most = sample.classes.values().map(|r| r.seen).max().unwrap_or(0);
-        let next = if self.trained_at == 0 {
-            FIRST_BUNDLE_ROWS as u64
-        } else {
-            self.trained_at * NEXT_BUNDLE_FACTOR
-        };
-        let due = most >= next && next <= 2 * CLASS_ROWS as u64;
+        let due = self.lacks(sample) == 0;
         if due {
-            self.trained_at = most;
+            self.trained_at = sample.most();
         }
         due
+    }
+
+    /// Rows that have to come at least before a bundle is due.
+    pub fn lacks(&self, sample: &Sample) -> u64 {
+        match self.trained_at * NEXT_BUNDLE_FACTOR {
+            0 => (FIRST_BUNDLE_ROWS as u64).saturating_sub(sample.most()),
+            next if next <= 2 * CLASS_ROWS as u64 => next.saturating_sub(sample.most()),
+            _ => u64::MAX,
+        }
     }
 }
 

@@ -2,6 +2,7 @@
 
 use crate::{Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};
+use std::ops::Range;
 use std::sync::{Arc, PoisonError, RwLock};
 
 /// A source of this node, by its place in the configuration.
@@ -75,7 +76,8 @@ impl IntakeCounts {
     }
 }
 
-/// At most [`BATCH_EVENTS`](crate::limits::BATCH_EVENTS) events of one source, in its order.
+/// At most [`BATCH_EVENTS`](crate::limits::BATCH_EVENTS) events of one source, in its order; on
+/// the way to shards, several such batches that are [joined](Self::join).
 #[derive(Clone, Debug, Default)]
 pub struct EventBatch {
     /// Where they came from.
@@ -92,9 +94,51 @@ pub struct EventBatch {
     pub end_offset: u64,
     /// The source's counts up to `end_offset`.
     pub counts: IntakeCounts,
+    /// The batches that it was made of, numbered from `sequence` on; none if it is one alone.
+    pub joined: Vec<Span>,
+}
+
+/// Where a batch is from, and where its events are among those that it was joined with.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Span {
+    /// Its source.
+    pub source: SourceId,
+    /// The segment of that.
+    pub segment: u64,
+    /// The segment's offset after it.
+    pub end_offset: u64,
+    /// The places of its events.
+    pub rows: Range<u32>,
 }
 
 impl EventBatch {
+    /// Takes the events of the next batch behind its own.
+    pub fn join(&mut self, mut next: Self) {
+        if self.joined.is_empty() {
+            self.joined.push(self.span(0));
+        }
+        self.joined.push(next.span(self.events.len() as u32));
+        next.events.iter_mut().for_each(|event| event.raw.start += self.bytes.len() as u32);
+        self.events.append(&mut next.events);
+        self.bytes.append(&mut next.bytes);
+    }
+
+    fn span(&self, first: u32) -> Span {
+        let Self { source, segment, end_offset, .. } = *self;
+        Span { source, segment, end_offset, rows: first..first + self.events.len() as u32 }
+    }
+
+    /// The batches that it stands for, in order: at least one.
+    pub fn spans(&self) -> impl Iterator<Item = Span> {
+        self.joined.iter().cloned().chain(self.joined.is_empty().then(|| self.span(0)))
+    }
+
+    /// The source of the event at a place.
+    pub fn source_of(&self, row: u32) -> SourceId {
+        let span = self.joined.iter().find(|span| span.rows.contains(&row));
+        span.map_or(self.source, |span| span.source)
+    }
+
     /// The raw record of an event of this batch.
     pub fn raw(&self, event: &Event) -> &[u8] {
         let start = event.raw.start as usize;

@@ -5,6 +5,13 @@
 /// under 3 ms, so that the 10 ms latency target leaves room for queueing.
 pub const BATCH_EVENTS: usize = 256;
 
+/// Events at which batches that are joined go to the shards. Logs that are merged by time have some
+/// dozen in a batch: too few to pay for a message, or for fetching a model into the cache.
+pub const JOINED_EVENTS: usize = 2 * BATCH_EVENTS;
+
+/// Batches that are joined at most, so that few wait for one that is late.
+pub const JOINED_BATCHES: usize = 32;
+
 /// Seconds of event time that a batch may span. Sources are merged by the first events of their
 /// batches: a batch of a quiet log that spanned hours would carry windows into the future, and
 /// hold back what the same entity does in another log until then.
@@ -38,7 +45,7 @@ pub const ENTITIES_HOT: usize = 50_000;
 /// window.
 pub const LATE_SECONDS: f64 = 60.0;
 
-/// Batches on their way through one shard before its sources are held back: enough to keep every
+/// Messages on their way through one shard before its sources are held back: enough to keep every
 /// stage busy, few enough that a batch waits under 10 ms.
 pub const SHARD_CREDITS: usize = 8;
 

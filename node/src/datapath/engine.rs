@@ -203,7 +203,7 @@ impl Dealing {
         loop {
             let idle = *recorded.borrow_and_update() >= self.closed;
             if idle || self.open.len() >= JOBS_TOGETHER {
-                self.close();
+                self.close().await;
             }
             let due = tokio::select! {
                 _ = recorded.changed(), if !self.open.is_empty() => continue,
@@ -218,11 +218,11 @@ impl Dealing {
     }
 
     /// Has the jobs recorded that are dealt.
-    fn close(&mut self) {
+    async fn close(&mut self) {
         if !std::mem::take(&mut self.open).is_empty() {
             self.closed = self.jobs;
             let number = self.jobs.to_le_bytes().to_vec();
-            self.dealer.barrier(Arc::new(BTreeMap::from([(JOB.to_owned(), number)])));
+            self.dealer.barrier(Arc::new(BTreeMap::from([(JOB.to_owned(), number)]))).await;
         }
     }
 
@@ -237,7 +237,7 @@ impl Dealing {
     async fn work(&mut self, work: Work) -> Result<(), Error> {
         let Work { source, durability, mut batches, tell } = work;
         if self.open.contains(&source) {
-            self.close();
+            self.close().await;
         }
         let id = self.source(&source).await;
         let workloads = match self.workloads(&batches) {
@@ -250,7 +250,7 @@ impl Dealing {
         if durability > Durability::Local && self.is_under_way(&source, &batches, &workloads)? {
             // Which copies it needs is known when its verdicts are on disk.
             let last = self.sources.get(&source).map_or(0, |source| source.job);
-            self.close();
+            self.close().await;
             self.making.keeper.recorded(last).await;
         }
         // Before the first event of a workload is judged, what was known of its entities is here.
@@ -287,6 +287,7 @@ impl Dealing {
         for batch in batches {
             self.dealer.deal(EventBatch { source: id, ..batch.into_batch() }).await;
         }
+        self.dealer.flush().await;
         Ok(())
     }
 
@@ -298,7 +299,7 @@ impl Dealing {
         let id = match self.sources.make_room() {
             Some(Source { id, job, .. }) => {
                 // Until then its events are told by their source's name.
-                self.close();
+                self.close().await;
                 self.making.keeper.recorded(job).await;
                 self.dealer.surroundings.forget(id);
                 self.names.rename(id, name.clone());

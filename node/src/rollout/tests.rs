@@ -220,7 +220,7 @@ async fn judge(
         for batch in flows(100 * sequence + seed, 100) {
             let batch = Arc::new(batch);
             let near = around.observe(&batch);
-            let bundle = host.bundle_for(sequence, false).await;
+            let bundle = host.bundle_for(sequence, false);
             let rows = (0..batch.events.len() as u32).collect();
             let (features, verdicts, _) = engine.process(&batch, rows, &near, bundle);
             lock(&judged_by).extend(verdicts.iter().map(|v| v.bundle));

@@ -191,14 +191,13 @@ struct Watcher {
 impl Watch for Watcher {
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         let batch = &features.batch;
-        let Some(client) = self.sources.get(batch.source).and_then(|s| client_of(&s)) else {
-            return;
-        };
         let mut seen = seen(&self.seen);
         let (plan, now) = (Arc::clone(&seen.plan), seen.now());
-        let Some(workload) = plan.workload_of(client as usize) else { return };
         let epochs: BTreeMap<u32, u64> = self.view.acting();
         for verdict in verdicts {
+            let source = self.sources.get(batch.source_of(verdict.event));
+            let Some(client) = source.and_then(|s| client_of(&s)) else { continue };
+            let Some(workload) = plan.workload_of(client as usize) else { continue };
             let Some(event) = batch.events.get(verdict.event as usize) else { continue };
             let shard = event.entity().id().shard(self.view.shards());
             let Some(owner) = self.view.owner(shard) else { continue };

@@ -7,9 +7,9 @@
 use std::collections::BTreeMap;
 
 /// Batches that wait for an earlier one at most. A part that never comes (its shard died) must not
-/// hold everything up: beyond this, the gap is given up and counted. At 256 events a batch this is
-/// over a second of full load.
-pub const RESEQUENCE_BATCHES: usize = 1_024;
+/// hold everything up: beyond this, the gap is given up and counted. It is twice what the credits
+/// of the most shards allow to be under way.
+pub const RESEQUENCE_BATCHES: usize = 8_192;
 
 /// Why a part was refused.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -181,14 +181,14 @@ mod tests {
         let mut buffer = Resequencer::new(7);
         let mut out = Vec::new();
         buffer.push(8, 2, [(0, 'a')], &mut out).unwrap();
-        for sequence in 9..2_000 {
+        for sequence in 9..10_000 {
             buffer.push(sequence, 1, [(0, 'b')], &mut out).unwrap();
             assert!(buffer.waiting() <= RESEQUENCE_BATCHES);
         }
         // Batch 7 never came at all and batch 8 came half.
         assert_eq!(buffer.given_up(), 2);
         assert!(!out[0].complete && out[0].sequence == 8);
-        assert_eq!(out.len(), 2_000 - 8);
+        assert_eq!(out.len(), 10_000 - 8);
         assert_eq!(buffer.push(8, 2, [(1, 'c')], &mut out), Err(Error::Released(8)));
     }
 

@@ -56,7 +56,7 @@ impl Dealing {
             return Ok(());
         }
         // It may take seconds, in which what was dealt need not wait.
-        self.close();
+        self.close().await;
         // Nobody else had one in between that is owned under the epoch of before.
         let is_new = |(workload, epoch): &(&u32, &u64)| self.owned.get(*workload) != Some(*epoch);
         let new: BTreeMap<u32, u64> = acting.iter().filter(is_new).map(|(w, e)| (*w, *e)).collect();
