@@ -51,13 +51,13 @@ use hours::Counted;
 use ingest::{Append, Ingest};
 use keeper::{Keeper, Shared};
 use ledger::Ledger;
-use limits::{APPENDS, EXPLANATIONS, FORECASTS, HEADS, JUDGED, PRICED, SOURCE_BYTES, TAKEN};
+use limits::{APPENDS, EXPLANATIONS, FORECASTS, HEADS, JUDGED, PRICED, TAKEN};
 use message::{DataRequest, DataResponse};
 use regions::control_log::limits::WORKLOADS;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use threat::ThreatId;
+use threat::{Text, ThreatId};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 /// The data path of a node: answers on the data lane once it runs.
@@ -208,22 +208,26 @@ impl DataPath {
             Err(error) => return DataResponse::Refused(format!("not a message: {error}")),
         };
         let is_node = matches!(caller.identity.who, Who::Node { .. });
-        if let DataRequest::Append { .. } = ask
+        if let DataRequest::Append { .. } | DataRequest::Together { .. } = ask
             && let Err(reason) = caller.may(Permission::Write(Resource::Events))
         {
             return DataResponse::Refused(reason);
         }
         match ask {
             DataRequest::Append { source, durability, options, at, last } => {
-                // It is never closed.
-                let Ok(_room) = self.appends.acquire().await else {
-                    return DataResponse::Refused("this node is about to end".into());
-                };
-                let append = Append { source, durability, options, at, last };
-                running.ingest.append(append, behind).await
+                let _room = self.appends.acquire().await;
+                running
+                    .ingest
+                    .append(Append { source, durability, options, at, last }, behind)
+                    .await
+            }
+            DataRequest::Together { durability, pieces } => {
+                let _room = self.appends.acquire().await;
+                running.ingest.append_together(durability, pieces, behind).await
             }
             DataRequest::Ledger { source } => running.ledger(source.to_string()).await,
             DataRequest::Part { .. }
+            | DataRequest::Parts { .. }
             | DataRequest::Keep(_)
             | DataRequest::Checkpoint(_)
             | DataRequest::Held
@@ -235,13 +239,12 @@ impl DataPath {
             {
                 DataResponse::Refused("this is between nodes".into())
             }
-            DataRequest::Part { source, .. } if source.len() > SOURCE_BYTES => {
-                DataResponse::Refused(format!("a source's name has at most {SOURCE_BYTES} bytes"))
+            DataRequest::Part { source, durability } => {
+                running.judge(durability, vec![(source, behind.len() as u32)], behind).await
             }
-            DataRequest::Part { source, durability } => match events::read(behind) {
-                Ok(batches) => running.ingest.judge_here(source, durability, batches).await,
-                Err(error) => DataResponse::Refused(format!("not a message: {error}")),
-            },
+            DataRequest::Parts { durability, sources } => {
+                running.judge(durability, sources, behind).await
+            }
             DataRequest::Keep(copies) => running.keep(copies).await,
             DataRequest::Checkpoint(part) => running.hold(part).await,
             DataRequest::Held => {
@@ -268,6 +271,21 @@ impl DataPath {
 }
 
 impl Running {
+    async fn judge(
+        &self,
+        durability: message::Durability,
+        sources: Vec<(Text, u32)>,
+        events: &[u8],
+    ) -> DataResponse {
+        if let Err(reason) = ingest::check_names(sources.iter().map(|(name, _)| name)) {
+            return DataResponse::Refused(reason);
+        }
+        match message::decode_shares(sources, events) {
+            Ok(shares) => self.ingest.judge_here(durability, shares).await,
+            Err(error) => DataResponse::Refused(format!("not a message: {error}")),
+        }
+    }
+
     async fn keep(&self, copies: message::Copies) -> DataResponse {
         // Before the ledger, which says that they are there.
         if let Err(error) = self.threats.fold(copies.threats).await {

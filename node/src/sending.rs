@@ -1,8 +1,9 @@
-//! Sends logs to a cluster. Each request has records of one log and is acknowledged when all of
-//! their events have verdicts at the requested durability. Each answer carries the new position, so
-//! that sending resumes after any interruption, also at another node.
+//! Sends logs to a cluster. Each request has records of one log or several, and is acknowledged
+//! when all of their events have verdicts at the requested durability. Each answer carries the
+//! new position, so that sending resumes after any interruption, also at another node.
 
 mod log;
+mod together;
 
 pub use log::{Log, Sent};
 
@@ -13,12 +14,10 @@ use crate::datapath::message::{
 use crate::host::ReadError;
 use crate::host::clock::{Clock as _, SystemClock};
 use crate::host::read::CHUNK_BYTES;
-use cluster::BoxFuture;
 use cluster::fabric::{Fabric, Lane};
+use futures_util::future::join_all;
 use intake::Options;
-use std::future::poll_fn;
 use std::pin::Pin;
-use std::task::Poll;
 use std::time::Duration;
 use threat::limits::LATE_SECONDS;
 use threat::{Text, Timestamp};
@@ -29,6 +28,10 @@ const ANSWER_TIME: Duration = Duration::from_secs(6);
 
 /// Logs of which a node is asked to take some at once: half of what it works on at a time.
 const AT_ONCE: usize = APPENDS / 2;
+
+/// Turns in which each log has a request of its own, after one of several logs was not
+/// acknowledged: some seconds, for a failover to end. Older nodes are tried again that rarely.
+const APART: u32 = 64;
 
 /// Why logs are not sent on.
 #[derive(Debug, thiserror::Error)]
@@ -80,6 +83,8 @@ pub struct Entrance<'a> {
     /// Ends when nothing was acknowledged for too long, whatever the log.
     over: Option<Pin<Box<Sleep>>>,
     reason: String,
+    /// What is left of [`APART`].
+    apart: u32,
 }
 
 impl<'a> Entrance<'a> {
@@ -92,7 +97,7 @@ impl<'a> Entrance<'a> {
         patience: Duration,
     ) -> Self {
         let reason = "no node has answered yet".into();
-        Self { fabric, nodes, durability, patience, over: None, reason }
+        Self { fabric, nodes, durability, patience, over: None, reason, apart: 0 }
     }
 
     /// Sends what comes next in time, of all logs at once: of each as much as is hardly later than
@@ -102,23 +107,18 @@ impl<'a> Entrance<'a> {
     /// # Errors
     /// [`Error::Stuck`], [`Error::Message`].
     pub async fn turn(&mut self, logs: &mut [&mut Log]) -> Result<Turn, Error> {
-        let requests = self.requests(logs)?;
-        if requests.is_empty() {
+        if !logs.iter().any(|log| log.is_ready()) {
             self.over = None;
             return Ok(Turn::default());
         }
         let mut over = self.over.take().unwrap_or_else(|| Box::pin(sleep(self.patience)));
-        let this = &*self;
-        let asked = requests.into_iter().map(|(place, body)| -> BoxFuture<'_, _> {
-            Box::pin(async move { (place, this.ask(body).await) })
-        });
         let told = tokio::select! {
             biased;
             () = &mut over => {
                 let reason = std::mem::take(&mut self.reason);
                 return Err(Error::Stuck { patience: self.patience, reason });
             }
-            told = together(asked.collect()) => told,
+            told = self.hand_over(logs) => told?,
         };
         let (mut turn, mut failed) = (Turn::default(), false);
         for (place, told) in told {
@@ -155,9 +155,30 @@ impl<'a> Entrance<'a> {
         Ok(turn)
     }
 
-    /// The next request of each log whose turn it is.
-    fn requests(&self, logs: &mut [&mut Log]) -> Result<Vec<(usize, Vec<u8>)>, Error> {
+    /// Sends what comes next, and gives what is said of each log that had its turn.
+    async fn hand_over(&mut self, logs: &mut [&mut Log]) -> Result<Vec<(usize, Told)>, Error> {
         let now = SystemClock::start().wall();
+        self.apart = self.apart.saturating_sub(1);
+        if self.apart == 0
+            && let Some((places, body)) = together::request(logs, self.durability, now)
+        {
+            if let Ok(DataResponse::Together(all)) = self.ask(body).await {
+                let told = all.into_iter().map(|appended| Told::Appended(appended.into()));
+                return Ok(places.into_iter().zip(told).collect());
+            }
+            self.apart = APART;
+        }
+        let this = &*self;
+        let ask = |(place, body)| async move { (place, this.append(body).await) };
+        Ok(join_all(self.requests(logs, now)?.into_iter().map(ask)).await)
+    }
+
+    /// The next request of each log whose turn it is.
+    fn requests(
+        &self,
+        logs: &mut [&mut Log],
+        now: Timestamp,
+    ) -> Result<Vec<(usize, Vec<u8>)>, Error> {
         let begins: Vec<Option<Timestamp>> =
             logs.iter().map(|log| log.begins().filter(|_| log.is_ready())).collect();
         let mut places: Vec<usize> = (0..logs.len()).filter(|p| logs[*p].is_ready()).collect();
@@ -185,37 +206,24 @@ impl<'a> Entrance<'a> {
     }
 
     /// Asks the node at the head of the list.
-    async fn ask(&self, body: Vec<u8>) -> Told {
+    async fn ask(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
-            return Told::Refused("no node was named".into());
+            return Ok(DataResponse::Refused("no node was named".into()));
         };
-        let failed = |reason: String| Told::Failed(format!("{address}: {reason}"));
-        match self.fabric.ask(address, 0, Lane::Data, body, ANSWER_TIME).await {
-            Err(error) => failed(error.to_string()),
-            Ok(answer) => match decode_told(&answer) {
-                Ok(DataResponse::Appended(appended)) => Told::Appended(appended),
-                Ok(DataResponse::Refused(reason)) => Told::Refused(reason),
-                Ok(DataResponse::Waits(reason)) => failed(reason),
-                Ok(other) => failed(format!("unexpected answer: {other:?}")),
-                Err(error) => failed(error.to_string()),
-            },
-        }
+        let answer = self.fabric.ask(address, 0, Lane::Data, body, ANSWER_TIME).await;
+        decode_told(&answer.map_err(|error| error.to_string())?).map_err(|error| error.to_string())
     }
-}
 
-/// Waits for all of these at once.
-async fn together<T>(mut all: Vec<BoxFuture<'_, T>>) -> Vec<T> {
-    let mut done: Vec<Option<T>> = all.iter().map(|_| None).collect();
-    poll_fn(|context| {
-        for (one, done) in all.iter_mut().zip(&mut done).filter(|(_, done)| done.is_none()) {
-            if let Poll::Ready(value) = one.as_mut().poll(context) {
-                *done = Some(value);
-            }
-        }
-        if done.iter().all(Option::is_some) { Poll::Ready(()) } else { Poll::Pending }
-    })
-    .await;
-    done.into_iter().flatten().collect()
+    /// The same about one log.
+    async fn append(&self, body: Vec<u8>) -> Told {
+        let reason = match self.ask(body).await {
+            Ok(DataResponse::Appended(appended)) => return Told::Appended(appended),
+            Ok(DataResponse::Refused(reason)) => return Told::Refused(reason),
+            Ok(DataResponse::Waits(reason)) | Err(reason) => reason,
+            Ok(other) => format!("unexpected answer: {other:?}"),
+        };
+        Told::Failed(format!("{}: {reason}", self.nodes.first().map_or("", String::as_str)))
+    }
 }
 
 /// What a node said.

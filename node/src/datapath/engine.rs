@@ -10,7 +10,7 @@ use super::checkpoints::Checkpoints;
 use super::keeper::{JOB, Job, Judged, Keeper};
 use super::ledger::Ledger;
 use super::limits::{CLAIM_EVERY, JOBS, JOBS_TOGETHER, SOURCES};
-use super::message::{Batch, Durability};
+use super::message::{Batch, Durability, Share};
 use super::view::ClusterView;
 use crate::assembly::{Parts, References};
 use crate::dealer::Dealer;
@@ -21,22 +21,20 @@ use cluster::BoxFuture;
 use cluster::fabric::Fabric;
 use cluster::replication::Replication;
 use sources::{Source, Sources};
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 use threat::{EventBatch, SourceId, SourceNames, Text};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Interval, MissedTickBehavior};
 
-/// Events of one source that this node owns, in its order.
+/// Events that this node owns.
 #[derive(Debug)]
 pub struct Work {
-    /// The source.
-    pub source: Text,
     /// What its sender wants.
     pub durability: Durability,
-    /// The events.
-    pub batches: Vec<Batch>,
+    /// The events of one source or of several, each of which becomes a job.
+    pub shares: Vec<Share>,
     /// Tells the sender.
     pub tell: oneshot::Sender<Answer>,
 }
@@ -44,8 +42,8 @@ pub struct Work {
 /// What a sender hears.
 #[derive(Debug)]
 pub enum Answer {
-    /// It is being judged; this says when it is done, or why it is not as durable as was asked.
-    Taken(oneshot::Receiver<Result<(), String>>),
+    /// It is being judged; these say when a job is done, or why it is not as durable as was asked.
+    Taken(Vec<oneshot::Receiver<Result<(), String>>>),
     /// This node may not act for all of the entities now; nothing was done.
     NotOwner,
     /// It cannot be taken.
@@ -124,16 +122,11 @@ impl Engine {
     }
 
     /// Offers work; waits while there is much.
-    pub fn offer(
-        &self,
-        source: Text,
-        durability: Durability,
-        batches: Vec<Batch>,
-    ) -> BoxFuture<'_, Answer> {
+    pub fn offer(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Answer> {
         Box::pin(async move {
             let gone = || Answer::Refused("this node is about to end".into());
             let (tell, told) = oneshot::channel();
-            if self.work.send(Work { source, durability, batches, tell }).await.is_err() {
+            if self.work.send(Work { durability, shares, tell }).await.is_err() {
                 return gone();
             }
             told.await.unwrap_or_else(|_| gone())
@@ -174,6 +167,22 @@ impl Timers {
             _ = self.claim.tick() => Due::Claim,
         }
     }
+}
+
+/// The workload of each event, by batch.
+type Workloads = Vec<Vec<u32>>;
+
+/// The batches of several sources by time, those of each in its own order.
+fn merged(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = EventBatch> {
+    let head =
+        |(place, queue): (usize, &VecDeque<EventBatch>)| Some((queue.front()?.begins(), place));
+    let mut heads: BTreeSet<_> = queues.iter().enumerate().filter_map(head).collect();
+    std::iter::from_fn(move || {
+        let (_, place) = heads.pop_first()?;
+        let batch = queues[place].pop_front();
+        heads.extend(head((place, &queues[place])));
+        batch
+    })
 }
 
 struct Dealing {
@@ -234,61 +243,77 @@ impl Dealing {
         }
     }
 
-    async fn work(&mut self, work: Work) -> Result<(), Error> {
-        let Work { source, durability, mut batches, tell } = work;
-        if self.open.contains(&source) {
-            self.close().await;
-        }
-        let id = self.source(&source).await;
-        let workloads = match self.workloads(&batches) {
-            Some(workloads) => workloads,
-            None => {
-                let _gone = tell.send(Answer::NotOwner);
-                return Ok(());
-            }
+    async fn work(&mut self, Work { durability, shares, tell }: Work) -> Result<(), Error> {
+        // Whoever asked may be gone; the work is done all the same.
+        let Some(admitted) = self.admit(durability, &shares).await? else {
+            let _gone = tell.send(Answer::NotOwner);
+            return Ok(());
         };
-        if durability > Durability::Local && self.is_under_way(&source, &batches, &workloads)? {
-            // Which copies it needs is known when its verdicts are on disk.
-            let last = self.sources.get(&source).map_or(0, |source| source.job);
-            self.close().await;
-            self.making.keeper.recorded(last).await;
+        // No barrier from here on, until all events of the jobs are dealt.
+        let (mut doing, mut queues) = (Vec::new(), Vec::new());
+        for ((source, mut batches), (id, workloads)) in shares.into_iter().zip(admitted) {
+            let range =
+                batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
+            let (copies, workloads) =
+                self.leave_out((&source, range), durability, &mut batches, workloads)?;
+            let (tell, done) = oneshot::channel();
+            doing.push(done);
+            if batches.is_empty() {
+                self.making.keeper.follow(Judged { copies, durability, tell }).await;
+                continue;
+            }
+            let events = batches.iter().zip(workloads).map(|(batch, workloads)| {
+                let offsets = batch.events.iter().map(|event| event.position.offset);
+                workloads.into_iter().zip(offsets).collect()
+            });
+            self.jobs += 1;
+            if let Some(known) = self.sources.get_mut(&source) {
+                known.job = self.jobs;
+            }
+            self.open.insert(source.clone());
+            let job = Job { source, id, range, events: events.collect(), durability, copies, tell };
+            self.making.keeper.expect(self.jobs, job);
+            let batch = |batch: Batch| EventBatch { source: id, ..batch.into_batch() };
+            queues.push(batches.into_iter().map(batch).collect());
+        }
+        let _gone = tell.send(Answer::Taken(doing));
+        for batch in merged(queues) {
+            self.dealer.deal(batch).await;
+        }
+        self.dealer.flush().await;
+        Ok(())
+    }
+
+    /// Waits for all that has to be done before these events are judged. Gives the id of each source
+    /// with the workloads of its events, if this node may act for all of them then.
+    async fn admit(
+        &mut self,
+        durability: Durability,
+        shares: &[Share],
+    ) -> Result<Option<Vec<(SourceId, Workloads)>>, Error> {
+        let mut admitted = Vec::new();
+        for (source, batches) in shares {
+            if self.open.contains(source) {
+                self.close().await;
+            }
+            let id = self.source(source).await;
+            let Some(workloads) = self.workloads(batches) else { return Ok(None) };
+            if durability > Durability::Local && self.is_under_way(source, batches, &workloads)? {
+                // Which copies it needs is known when its verdicts are on disk.
+                let last = self.sources.get(source).map_or(0, |source| source.job);
+                self.close().await;
+                self.making.keeper.recorded(last).await;
+            }
+            admitted.push((id, workloads));
         }
         // Before the first event of a workload is judged, what was known of its entities is here.
         // To have it may take seconds, in which another node may have become the owner.
         self.claim().await?;
-        let judged: BTreeSet<&u32> = workloads.iter().flatten().collect();
+        let judged: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
         let acting = self.making.view.acting();
         let stays = |w: &u32| acting.contains_key(w) && acting.get(w) == self.claimed.get(w);
-        if !judged.into_iter().all(stays) {
-            let _gone = tell.send(Answer::NotOwner);
-            return Ok(());
-        }
-        let range = batches.first().zip(batches.last()).map_or((0, 0), |(a, b)| (a.start, b.end));
-        let (copies, batch_workloads) =
-            self.leave_out((&source, range), durability, &mut batches, workloads)?;
-        let (done, doing) = oneshot::channel();
-        // Whoever asked may be gone; the work is done all the same.
-        let _gone = tell.send(Answer::Taken(doing));
-        if batches.is_empty() {
-            self.making.keeper.follow(Judged { copies, durability, tell: done }).await;
-            return Ok(());
-        }
-        let events = batches.iter().zip(batch_workloads).map(|(batch, workloads)| {
-            let offsets = batch.events.iter().map(|event| event.position.offset);
-            workloads.into_iter().zip(offsets).collect()
-        });
-        self.open.insert(source.clone());
-        let job = Job { source, range, events: events.collect(), durability, copies, tell: done };
-        self.jobs += 1;
-        if let Some(known) = self.sources.get_mut(&job.source) {
-            known.job = self.jobs;
-        }
-        self.making.keeper.expect(self.jobs, job);
-        for batch in batches {
-            self.dealer.deal(EventBatch { source: id, ..batch.into_batch() }).await;
-        }
-        self.dealer.flush().await;
-        Ok(())
+        let all_stay = judged.into_iter().all(stays);
+        Ok(all_stay.then_some(admitted))
     }
 
     /// What events of a source bear here.
@@ -313,7 +338,7 @@ impl Dealing {
     }
 
     /// The workload of each event, if this node may act for all of them now.
-    fn workloads(&self, batches: &[Batch]) -> Option<Vec<Vec<u32>>> {
+    fn workloads(&self, batches: &[Batch]) -> Option<Workloads> {
         let view = &self.making.view;
         let shards = view.shards();
         let (mut acts, mut all) = (BTreeSet::new(), Vec::with_capacity(batches.len()));

@@ -4,11 +4,14 @@
 //! Nothing of a source is kept here between two requests: its position travels with the answer, so
 //! that the sender can continue at any other node.
 
+mod together;
+
 use super::engine::{Answer, Engine};
 use super::limits::{
-    AGAIN, APPEND_BYTES, APPEND_TIME, APPEND_WEIGHT, PARTS_IN_FLIGHT, RECORD_BYTES, SOURCE_BYTES,
+    AGAIN, APPEND_BYTES, APPEND_TIME, APPEND_WEIGHT, LOGS_TOGETHER, PARTS_IN_FLIGHT, RECORD_BYTES,
+    SOURCE_BYTES,
 };
-use super::message::{self, Appended, Batch, DataResponse, Durability, decode_told, encode_part};
+use super::message::{self, Appended, DataResponse, Durability, Share, decode_told, encode_part};
 use super::split::{Portion, Route, messages, parts, split};
 use super::view::{ClusterView, Owner};
 use crate::traces::{Followed, Step, Traces};
@@ -50,22 +53,20 @@ pub struct Append {
     pub last: bool,
 }
 
-impl Ingest {
-    /// Decodes bytes, has their events judged, and returns up to where everything has a verdict.
-    pub async fn append(self: &Arc<Self>, append: Append, bytes: &[u8]) -> DataResponse {
-        let Append { source, durability, mut options, at, last } = append;
-        if source.is_empty() || source.len() > SOURCE_BYTES {
-            return DataResponse::Refused(format!("a source's name has 1 to {SOURCE_BYTES} bytes"));
-        }
-        if bytes.len() > APPEND_BYTES {
-            return DataResponse::Refused(format!(
-                "at most {APPEND_BYTES} bytes are taken at once"
-            ));
-        }
-        let begun = self.traces.begin();
+/// What the bytes of a request come to.
+struct Decoded {
+    decoder: Decoder,
+    /// Each with the offset before it.
+    batches: Vec<(EventBatch, u64)>,
+    /// From [`APPEND_WEIGHT`] on the rest is left.
+    weight: usize,
+}
+
+impl Decoded {
+    fn of(mut options: Options, at: Option<&Checkpoint>, bytes: &[u8], last: bool) -> Self {
         options.max_record_bytes = options.max_record_bytes.min(RECORD_BYTES);
         options.batch_events = options.batch_events.min(threat::limits::BATCH_EVENTS);
-        let mut decoder = match &at {
+        let mut decoder = match at {
             Some(at) => Decoder::resume(options, at),
             None => Decoder::new(SourceId::default(), options),
         };
@@ -75,8 +76,8 @@ impl Ingest {
         }
         // What a full request does not make whole, none does: it goes on with what there is.
         let flush = last || bytes.len() == APPEND_BYTES;
-        let (mut batches, mut weight): (Vec<(EventBatch, u64)>, _) = (Vec::new(), 0);
-        let mut start = at.as_ref().map_or(0, |at| at.offset);
+        let (mut batches, mut weight) = (Vec::new(), 0);
+        let mut start = at.map_or(0, |at| at.offset);
         while weight < APPEND_WEIGHT
             && let Some(batch) = decoder.next_batch(flush)
         {
@@ -85,6 +86,38 @@ impl Ingest {
             batches.push((batch, start));
             start = end;
         }
+        Self { decoder, batches, weight }
+    }
+}
+
+/// Why these are not the sources of one request, if they are not.
+pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(), String> {
+    let mut seen = BTreeSet::new();
+    for name in names {
+        if name.is_empty() || name.len() > SOURCE_BYTES {
+            return Err(format!("a source's name has 1 to {SOURCE_BYTES} bytes"));
+        }
+        if !seen.insert(name) || seen.len() > LOGS_TOGETHER {
+            return Err(format!("a request has up to {LOGS_TOGETHER} sources, each once"));
+        }
+    }
+    Ok(())
+}
+
+impl Ingest {
+    /// Decodes bytes, has their events judged, and returns up to where everything has a verdict.
+    pub async fn append(self: &Arc<Self>, append: Append, bytes: &[u8]) -> DataResponse {
+        let Append { source, durability, options, at, last } = append;
+        if let Err(reason) = check_names([&source].into_iter()) {
+            return DataResponse::Refused(reason);
+        }
+        if bytes.len() > APPEND_BYTES {
+            return DataResponse::Refused(format!(
+                "at most {APPEND_BYTES} bytes are taken at once"
+            ));
+        }
+        let begun = self.traces.begin();
+        let Decoded { decoder, batches, weight } = Decoded::of(options, at.as_deref(), bytes, last);
         let judging = Judging::new(self, &source, durability);
         let in_time = timeout(APPEND_TIME, judging.all(&batches)).await.is_ok();
         judging.trace(begun);
@@ -106,51 +139,47 @@ impl Ingest {
     }
 
     /// Has this node judge events.
-    pub async fn judge_here(
-        &self,
-        source: Text,
-        durability: Durability,
-        batches: Vec<Batch>,
-    ) -> DataResponse {
+    pub async fn judge_here(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
         let begun = self.traces.begin();
-        let followed = Followed::of(&source, batches.last().map_or(0, |batch| batch.end));
-        let events = begun.map_or(0, |_| batches.iter().map(|batch| batch.events.len()).sum());
-        let told = self.judged_here(source, durability, batches).await;
+        let span = |(source, batches): &Share| {
+            let events = batches.iter().map(|batch| batch.events.len() as u64).sum();
+            (Followed::of(source, batches.last().map_or(0, |batch| batch.end)), events)
+        };
+        let spans: Vec<(Followed, u64)> = shares.iter().map(span).collect();
+        let told = self.judged_here(durability, shares).await;
         let why = match &told {
             DataResponse::Waits(why) | DataResponse::Refused(why) => Some(why.as_str()),
             _ => None,
         };
-        self.traces.end(begun, Step::Judge, followed, events as u64, why);
+        for (followed, events) in spans {
+            self.traces.end(begun, Step::Judge, followed, events, why);
+        }
         told
     }
 
-    async fn judged_here(
-        &self,
-        source: Text,
-        durability: Durability,
-        batches: Vec<Batch>,
-    ) -> DataResponse {
-        match self.engine.offer(source, durability, batches).await {
-            Answer::Taken(done) => match done.await {
-                Ok(Ok(())) => DataResponse::Judged,
-                Ok(Err(reason)) => DataResponse::Waits(reason),
-                Err(_) => DataResponse::Waits("this node is about to end".into()),
-            },
-            Answer::NotOwner => DataResponse::NotOwner,
-            Answer::Refused(reason) => DataResponse::Refused(reason),
+    async fn judged_here(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
+        let all = match self.engine.offer(durability, shares).await {
+            Answer::Taken(all) => all,
+            Answer::NotOwner => return DataResponse::NotOwner,
+            Answer::Refused(reason) => return DataResponse::Refused(reason),
+        };
+        for done in all {
+            if let Err(reason) = done.await.unwrap_or(Err("this node is about to end".into())) {
+                return DataResponse::Waits(reason);
+            }
         }
+        DataResponse::Judged
     }
 
     /// Has an owner judge a message's events.
     async fn judge(
         &self,
         owner: &Owner,
-        source: Text,
         durability: Durability,
         message: Message,
     ) -> Result<(), String> {
         let told = match message {
-            Message::Here(batches) => self.judge_here(source, durability, batches).await,
+            Message::Here(shares) => self.judge_here(durability, shares).await,
             Message::There(body) => {
                 let room = self.room(owner.node);
                 // It is never closed.
@@ -192,9 +221,30 @@ fn appended(decoder: &Decoder, judged_by: BTreeMap<u64, u64>) -> Appended {
 /// Events for an owner.
 enum Message {
     /// It is this node.
-    Here(Vec<Batch>),
+    Here(Vec<Share>),
     /// The bytes of the request to another.
     There(Vec<u8>),
+}
+
+fn share(source: &Text, portions: &[Portion<'_>]) -> Share {
+    (source.clone(), portions.iter().map(Portion::to_batch).collect())
+}
+
+/// Where the events of batches go, by node.
+///
+/// # Errors
+/// The first shard that nobody owns.
+fn portions<'a>(
+    batches: &'a [(EventBatch, u64)],
+    routes: &[Route],
+) -> Result<BTreeMap<u64, Vec<Portion<'a>>>, usize> {
+    let mut portions: BTreeMap<u64, Vec<Portion<'a>>> = BTreeMap::new();
+    for (batch, start) in batches {
+        for (node, portion) in split(batch, *start, routes)? {
+            portions.entry(node).or_default().push(portion);
+        }
+    }
+    Ok(portions)
 }
 
 /// The events of one request on their way to their owners.
@@ -227,7 +277,7 @@ impl<'a> Judging<'a> {
                 None => Route::Nobody,
             };
             let routes: Vec<Route> = (0..shards).map(route).collect();
-            let failed = match self.portions(batches, &routes) {
+            let failed = match portions(batches, &routes) {
                 Ok(portions) => self.portions_judged(portions, &parts, &owners).await,
                 Err(shard) => {
                     let reason = "some of the entities have no owner at the moment".to_owned();
@@ -247,20 +297,6 @@ impl<'a> Judging<'a> {
         }
     }
 
-    fn portions<'b>(
-        &self,
-        batches: &'b [(EventBatch, u64)],
-        routes: &[Route],
-    ) -> Result<BTreeMap<u64, Vec<Portion<'b>>>, usize> {
-        let mut portions: BTreeMap<u64, Vec<Portion<'b>>> = BTreeMap::new();
-        for (batch, start) in batches {
-            for (node, portion) in split(batch, *start, routes)? {
-                portions.entry(node).or_default().push(portion);
-            }
-        }
-        Ok(portions)
-    }
-
     /// The nodes whose portion is not judged.
     async fn portions_judged(
         &self,
@@ -273,8 +309,7 @@ impl<'a> Judging<'a> {
             let Some(owner) = owners.iter().flatten().find(|o| o.node == node).cloned() else {
                 continue;
             };
-            let (ingest, source) = (Arc::clone(self.ingest), self.source.clone());
-            let durability = self.durability;
+            let (ingest, durability) = (Arc::clone(self.ingest), self.durability);
             let messages = match self.messages(node, portions, parts) {
                 Ok(messages) => messages,
                 Err(error) => {
@@ -287,8 +322,7 @@ impl<'a> Judging<'a> {
                 let mut ends = Vec::new();
                 // One after the other: a source's events are judged in its order.
                 for (count, end, message) in messages {
-                    let judged = ingest.judge(&owner, source.clone(), durability, message);
-                    if let Err(reason) = judged.await {
+                    if let Err(reason) = ingest.judge(&owner, durability, message).await {
                         return (node, Err(reason));
                     }
                     ends.push((end, count as u64));
@@ -327,7 +361,7 @@ impl<'a> Judging<'a> {
             let count = portions.iter().map(Portion::len).sum();
             let end = portions.last().map_or(0, Portion::end);
             let message = if here {
-                Message::Here(portions.iter().map(Portion::to_batch).collect())
+                Message::Here(vec![share(self.source, &portions)])
             } else {
                 Message::There(encode_part(self.source, self.durability, &portions)?)
             };

@@ -13,7 +13,7 @@ use regions::threats::{self, Said, Status};
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use threat::{Classification, Text, Threat};
+use threat::{Classification, SourceId, Text, Threat};
 use tokio::sync::{mpsc, oneshot, watch};
 
 /// Seconds within which events of before a threat was closed may still come.
@@ -27,6 +27,8 @@ pub const JOB: &str = "job";
 pub struct Job {
     /// The source.
     pub source: Text,
+    /// What its events bear here.
+    pub id: SourceId,
     /// From which offset of it to which the job has all events that this node may judge.
     pub range: (u64, u64),
     /// The workload of each event that is dealt, and where it begins in the source; by batch.
@@ -236,6 +238,13 @@ impl Keeper {
 }
 
 impl State {
+    /// Puts the batches of a record into the order of their jobs: those of one message were dealt
+    /// by time. No two jobs of a record have the same source.
+    fn arrange(&self, record: &mut Record) {
+        let places: BTreeMap<_, _> = self.jobs_of(record).map(|job| job.id).zip(0..).collect();
+        record.accounted.sort_by_key(|batch| places.get(&batch.source).copied());
+    }
+
     /// The jobs of a record, in their order.
     fn jobs_of(&self, record: &Record) -> impl Iterator<Item = &Job> {
         // Without a number it is of none.
@@ -278,9 +287,10 @@ fn found(job: &Job, accounted: &[Accounted]) -> Vec<Found> {
 pub struct Shared(pub Arc<Keeper>);
 
 impl Recorder for Shared {
-    fn record(&self, record: Record) -> BoxFuture<'_, Result<(), Error>> {
+    fn record(&self, mut record: Record) -> BoxFuture<'_, Result<(), Error>> {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
+            this.state().arrange(&mut record);
             // Before the ledger, which says that they are there.
             let shared = this.share(&record).await?;
             let judged = {

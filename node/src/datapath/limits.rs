@@ -32,6 +32,9 @@ pub const APPEND_WEIGHT: usize = 4 * APPEND_BYTES;
 /// some hundred bytes more.
 pub const PART_EVENTS: usize = 4_096;
 
+/// Logs of one request: as many as are merged by time.
+pub const LOGS_TOGETHER: usize = 64;
+
 /// Bytes of a source's name.
 pub const SOURCE_BYTES: usize = 1_024;
 

@@ -120,7 +120,38 @@ pub enum DataRequest {
     Examples(ThreatId),
     /// What exceptions have hidden of the verdicts of this node.
     Hidden,
+    /// Whole records of several sources, which follow, to be judged in the order of their time.
+    /// Nodes of release `cd5ee86` refuse it.
+    Together {
+        /// What an acknowledgement promises.
+        durability: Durability,
+        /// What follows.
+        pieces: Vec<Piece>,
+    },
+    /// Events of several sources for the node that owns their entities, which follow.
+    Parts {
+        /// What the answer promises.
+        durability: Durability,
+        /// Each source, with how many bytes are its events.
+        sources: Vec<(Text, u32)>,
+    },
 }
+
+/// Records of one source among those of others.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Piece {
+    /// The source.
+    pub source: Text,
+    /// How to read it.
+    pub options: intake::Options,
+    /// Where it stands.
+    pub at: Option<Box<intake::Checkpoint>>,
+    /// How many bytes they are.
+    pub length: u32,
+}
+
+/// The events of one source that one node owns, in its order.
+pub type Share = (Text, Vec<Batch>);
 
 /// A part of what an owner remembers of the entities of a workload.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -216,6 +247,8 @@ pub enum DataResponse {
     Examples(Vec<Example>),
     /// What exceptions have hidden.
     Hidden(BTreeMap<ExceptionId, Hidden>),
+    /// All of each source is acknowledged.
+    Together(Vec<Appended>),
 }
 
 /// What became of bytes.
@@ -275,6 +308,32 @@ pub fn encode_part(
     let mut out = framing::begin(VERSION, &part, room)?;
     events::write(portions, &mut out)?;
     Ok(out)
+}
+
+/// The same with events of several sources.
+pub fn encode_parts(
+    durability: Durability,
+    all: &[(&Text, Vec<Portion<'_>>)],
+) -> Result<Vec<u8>, Error> {
+    let (mut sources, mut bytes) = (Vec::new(), Vec::new());
+    for (source, portions) in all {
+        let before = bytes.len();
+        events::write(portions, &mut bytes)?;
+        sources.push((Text::clone(source), (bytes.len() - before) as u32));
+    }
+    encode(&DataRequest::Parts { durability, sources }, &bytes)
+}
+
+/// The events behind a request to an owner.
+pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<Share>, Error> {
+    let (all, mut count) = (bytes.len(), 0);
+    let share = |(source, length): (Text, u32)| {
+        let own = bytes.split_off(..length as usize).ok_or(framing::Error::Length(all))?;
+        let batches = events::read(own)?;
+        count += batches.iter().map(|batch| batch.events.len()).sum::<usize>();
+        if count > PART_EVENTS { Err(Error::Events(count)) } else { Ok((source, batches)) }
+    };
+    sources.into_iter().map(share).collect()
 }
 
 /// The request of such bytes, and what lies behind it.

@@ -10,6 +10,7 @@ mod hours;
 mod ledger;
 mod long_records;
 mod teaching;
+mod together;
 mod view;
 
 use super::ledger::ledger_name;

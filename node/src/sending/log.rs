@@ -42,10 +42,11 @@ impl Sent {
 }
 
 /// The end of some records that are read and not acknowledged.
-struct End {
-    offset: u64,
+pub(super) struct End {
+    pub offset: u64,
+    pub events: usize,
     /// When they begin, and the latest of them; nothing of records that are no events.
-    begins: Option<Timestamp>,
+    pub begins: Option<Timestamp>,
     latest: Option<Timestamp>,
 }
 
@@ -61,10 +62,10 @@ pub struct Log {
     /// Bytes behind what was acknowledged; of a record that is passed over its last ones.
     held: Vec<u8>,
     ahead: Decoder,
-    ends: VecDeque<End>,
+    pub(super) ends: VecDeque<End>,
     /// The record that is being read is longer than any request.
     passing: bool,
-    ended: bool,
+    pub(super) ended: bool,
     /// Where it began to be sent.
     start: u64,
 }
@@ -191,7 +192,8 @@ impl Log {
         {
             self.kinds.observe(&batch);
             let (begins, latest) = (batch.begins(), batch.latest());
-            self.ends.push_back(End { offset: batch.end_offset, begins, latest });
+            let (offset, events) = (batch.end_offset, batch.events.len());
+            self.ends.push_back(End { offset, events, begins, latest });
         }
     }
 
@@ -213,6 +215,12 @@ impl Log {
             return self.piece(None);
         }
         piece
+    }
+
+    /// So many of the next bytes, unless they would be misread without further ones.
+    pub(super) fn next_bytes(&self, length: usize) -> Option<&[u8]> {
+        let piece = self.held.get(..length)?;
+        (self.sent.offset() != self.start || self.reads_alike(piece)).then_some(piece)
     }
 
     /// Whether first records are from the same time without what follows them: later rows of a

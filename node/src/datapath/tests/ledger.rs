@@ -62,6 +62,7 @@ fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, Record) {
     };
     let job = Job {
         source: "log".into(),
+        id: threat::SourceId(0),
         range,
         events: vec![events],
         durability: Durability::Region,
