@@ -269,7 +269,7 @@ const fn filter(cli: &Cli) -> &'static str {
         (Command::Simulate(_), 0) => "off",
         // Nobody waits for what these say: what they warn of has to be in their log.
         (Command::Node(_) | Command::Join(_) | Command::Ca(ca::Ca::Serve(_)), 0) => {
-            "warn,audit=info,logs=info,ractor=off,openraft=off"
+            "warn,audit=info,logs=info,learning=info,ractor=off,openraft=off"
         }
         (_, 0) => "error,audit=info,ractor=off,openraft=off",
         (_, 1) => "info,ractor=off,openraft=warn",

@@ -97,7 +97,7 @@ impl Retraining {
 
     async fn cycle(self: &Arc<Self>, agreed: &Agreed, cause: Cause) -> Result<(), Error> {
         let (number, began) = (agreed.next(), self.needs.clock.wall());
-        tracing::info!("learning cycle {number} begins {}", cause.words());
+        tracing::info!(target: "learning", "learning cycle {number} begins {}", cause.words());
         self.does("gathering rows");
         self.save.notify_one();
         let (mut recent, mut missing) = (self.rows().await, 0);
@@ -141,7 +141,7 @@ impl Retraining {
     /// Tells people and the log what the cycle is at.
     fn does(&self, step: &str) {
         if lock(&self.doing).replace(step.to_owned()).as_deref() != Some(step) {
-            tracing::info!("the learning cycle is {step}");
+            tracing::info!(target: "learning", "the learning cycle is {step}");
         }
     }
 
