@@ -8,6 +8,7 @@
 use super::field::Field;
 use super::index::{Looks, Place};
 use super::needles::needles;
+use super::window_fields::WindowField;
 use rsigma_eval::compiler::compile_detection;
 use rsigma_eval::{CompiledDetection, CompiledMatcher, EventValue};
 use rsigma_parser::{
@@ -81,6 +82,17 @@ impl Gate {
             Self::Any(gates) => gates.iter().any(|g| g.admits(looks)),
             Self::Not(gate) => !gate.holds(looks),
             Self::Test(test) => test.holds(looks) != Some(false),
+        }
+    }
+
+    /// A number of a window below which it admits nothing, if there is one.
+    pub fn floor(&self) -> Option<(WindowField, f64)> {
+        match self {
+            Self::Test(Test {
+                field: Field::Window(window), check: Check::AtLeast(least), ..
+            }) => Some((*window, *least)),
+            Self::All(gates) => gates.iter().find_map(Self::floor),
+            _ => None,
         }
     }
 

@@ -8,6 +8,7 @@
 use super::event_view::EventView;
 use super::field::Field;
 use super::gate::{Check, Gate, Test};
+use super::window_fields::WindowField;
 use aho_corasick::{AhoCorasick, MatchKind};
 use rsigma_eval::EventValue;
 use std::cell::OnceCell;
@@ -35,6 +36,9 @@ pub(super) struct Place {
 /// The rules of a log source, by their place in it.
 pub(super) struct Index {
     gates: Vec<Gate>,
+    /// Their [floors](Gate::floor) side by side: most rules about networks wait for a count, and
+    /// most events reach none.
+    floors: Vec<Option<(WindowField, f64)>>,
     /// Empty where all rules are asked.
     fields: Vec<Asked>,
     /// Rules that wait for nothing.
@@ -124,10 +128,11 @@ impl Index {
     /// Of rules with these gates; all are asked where their texts are `few`.
     pub fn of(mut gates: Vec<Gate>, few: usize) -> Self {
         let mut always = vec![0; gates.len().div_ceil(64)];
+        let floors = gates.iter().map(Gate::floor).collect();
         let mut tests = Vec::new();
         gates.iter_mut().for_each(|gate| gate.tests(&mut tests));
         if tests.iter().filter(|test| text(&test.check).is_some()).count() < few {
-            return Self { gates, fields: Vec::new(), always };
+            return Self { gates, floors, fields: Vec::new(), always };
         }
         let mut names = Names::new();
         for test in tests {
@@ -157,7 +162,7 @@ impl Index {
                 fields[usize::from(place.field)].wait(rule, place.text, &test.check);
             }
         }
-        Self { gates, fields, always }
+        Self { gates, floors, fields, always }
     }
 
     /// Calls `ask` with the rules that may match the event, in their order.
@@ -165,7 +170,8 @@ impl Index {
         let looks = self.fields.iter().map(|_| OnceCell::new()).collect();
         let looks = Looks { view, fields: &self.fields, looks };
         let mut ask = |rule: usize| {
-            if self.gates[rule].admits(&looks) {
+            let reaches = |(window, least)| f64::from(view.window(window)) >= least;
+            if self.floors[rule].is_none_or(reaches) && self.gates[rule].admits(&looks) {
                 ask(rule);
             }
         };
