@@ -259,7 +259,7 @@ fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usiz
             let around = Arc::new(surroundings.observe(&batch));
             let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
             for (row, event) in batch.events.iter().enumerate() {
-                rows.entry(event.entity().id().shard(shards)).or_default().push(row as u32);
+                rows.entry(event.entity_id().shard(shards)).or_default().push(row as u32);
             }
             let (batch, parts) = (Arc::new(batch), rows.len());
             for (shard, rows) in rows {

@@ -22,7 +22,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 use threat::entropy::mix64;
-use threat::limits::{JOINED_BATCHES, JOINED_EVENTS};
+use threat::limits::{BATCH_EVENTS, JOINED_BATCHES, JOINED_EVENTS};
 use threat::{EntityId, EventBatch};
 
 /// Batches that wait for more to be joined with.
@@ -123,6 +123,16 @@ impl Dealer {
         let weight = batch.events.iter().map(weight).sum();
         match &mut self.hand {
             Some(hand) => {
+                // Once, or all is copied each time that it has doubled.
+                if hand.batch.joined.is_empty() {
+                    let first = hand.around.len().max(1);
+                    let room = (JOINED_EVENTS + BATCH_EVENTS).saturating_sub(first);
+                    hand.batch
+                        .bytes
+                        .reserve((hand.batch.bytes.len() / first * room).min(BATCH_BYTES));
+                    hand.batch.events.reserve(room);
+                    hand.around.reserve(room);
+                }
                 hand.batch.join(batch);
                 hand.around.append(&mut around);
                 hand.weight += weight;
@@ -141,7 +151,7 @@ impl Dealer {
         };
         let mut rows: BTreeMap<usize, Vec<u32>> = BTreeMap::new();
         for (row, event) in (0u32..).zip(&batch.events) {
-            rows.entry(self.shard(event.entity().id())).or_default().push(row);
+            rows.entry(self.shard(event.entity_id())).or_default().push(row);
         }
         let (batch, around, parts) = (Arc::new(batch), Arc::new(around), rows.len());
         for (shard, rows) in rows {

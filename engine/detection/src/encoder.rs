@@ -82,14 +82,14 @@ impl Encoder {
     pub fn encode(&self, raw: ArrayView2<f32>, categories: ArrayView2<u64>) -> Array2<f32> {
         let width = self.width();
         let mut out = vec![0.0f32; raw.nrows() * width];
-        let raw = raw.as_standard_layout();
-        let categories = categories.as_standard_layout();
-        if width > 0 {
-            let rows = raw.rows().into_iter().zip(categories.rows());
-            for ((numbers, values), out) in rows.zip(out.chunks_exact_mut(width)) {
-                let (numbers, values) = (numbers.to_slice(), values.to_slice());
-                self.encode_row(numbers.unwrap_or(&[]), values.unwrap_or(&[]), out);
-            }
+        // Column by column: its table stays in the cache, and whether it is 0 can be foreseen.
+        for (at, (column, code)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
+            out.chunks_exact_mut(width).zip(column).for_each(|(row, x)| row[at] = code.encode(*x));
+        }
+        let codes = categories.columns().into_iter().zip(&self.categories);
+        for (at, (column, code)) in (self.numeric.len()..).zip(codes) {
+            let rows = out.chunks_exact_mut(width).zip(column);
+            rows.for_each(|(row, hash)| row[at] = code.surprisal(*hash));
         }
         let shape = (raw.nrows(), width);
         Array2::from_shape_vec(shape, out).unwrap_or_else(|_| Array2::zeros(shape))

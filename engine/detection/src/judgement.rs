@@ -194,7 +194,7 @@ impl Judgement {
                     ^ u64::from(verdict.score.to_bits())
                     ^ u64::from(verdict.threat) << 40,
             );
-            let entity = event.entity().id();
+            let entity = event.entity_id();
             self.digest(&judged.features, judged.place, entity, &verdict);
             let spoken_against = verdict.rules.iter().any(|h| h.severity > Severity::Low);
             if spoken_against {

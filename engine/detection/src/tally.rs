@@ -56,7 +56,8 @@ impl Timeline {
         if let Some(severity) = threat {
             *stretch.threats.entry(severity).or_default() += 1;
         }
-        while self.span() > BUCKETS as i64 {
+        let is_new = stretch.events == 1;
+        while is_new && self.span() > BUCKETS as i64 {
             self.widen();
         }
     }
@@ -207,7 +208,7 @@ impl Tally {
         }
         self.timeline.add(event.time, threat);
         self.votes(event.class(), verdict);
-        self.drift.observe(event.class(), event.entity().id(), event.time, verdict);
+        self.drift.observe(event.class(), event.entity_id(), event.time, verdict);
         if let Some(label) = &event.label {
             self.label(label, verdict.threat);
         }
@@ -246,13 +247,11 @@ impl Tally {
 
     fn entity(&mut self, event: &Event, verdict: &Verdict) {
         // Naming an entity costs an allocation for users and names; ids do not.
-        let id = event.entity().id().0;
-        if self.entities.get(id).is_none() && self.entity_ids.len() < ENTITIES {
-            self.entity_ids.push(id);
-        }
+        let id = event.entity_id().0;
         let count = self.entities.touch(id);
         if count.entity.is_none() {
             count.entity = Some(event.entity());
+            self.entity_ids.extend((self.entity_ids.len() < ENTITIES).then_some(id));
         }
         count.events += 1;
         count.threats += u64::from(verdict.threat);

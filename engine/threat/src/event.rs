@@ -8,6 +8,7 @@ mod bodies;
 mod depth;
 mod process;
 
+use crate::EntityId;
 use crate::entity::Entity;
 pub use crate::entity::Host;
 use crate::{EventClass, Text, Timestamp};
@@ -186,6 +187,15 @@ impl Event {
             (None, Some(user), _) => Entity::User(user.clone()),
             (None, None, Some(dst)) => Entity::Host(dst.host.clone()),
             _ => Entity::Source(self.origin.service.clone()),
+        }
+    }
+
+    /// The id of [`Self::entity`], which most stages ask for: without a copy of a host's name.
+    #[inline]
+    pub fn entity_id(&self) -> EntityId {
+        match &self.src {
+            Some(src) => EntityId(src.host.hash64()),
+            None => self.entity().id(),
         }
     }
 

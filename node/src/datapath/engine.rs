@@ -346,7 +346,7 @@ impl Dealing {
         for batch in batches {
             let mut workloads = Vec::with_capacity(batch.events.len());
             for event in &batch.events {
-                let shard = event.entity().id().shard(shards);
+                let shard = event.entity_id().shard(shards);
                 let workload = match known.get(&shard) {
                     Some(workload) => *workload,
                     None => {

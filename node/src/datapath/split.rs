@@ -87,7 +87,7 @@ pub fn split<'a>(
 ) -> Result<BTreeMap<u64, Portion<'a>>, usize> {
     let mut portions: BTreeMap<u64, Portion<'a>> = BTreeMap::new();
     for (place, event) in batch.events.iter().enumerate() {
-        let shard = event.entity().id().shard(routes.len());
+        let shard = event.entity_id().shard(routes.len());
         match routes[shard] {
             Route::To(node) => {
                 let end = batch.end_offset;
@@ -187,7 +187,7 @@ mod tests {
                 let portion = portion.to_batch().into_batch();
                 prop_assert!(portion.events.is_sorted_by_key(|e| e.position.offset));
                 for event in &portion.events {
-                    prop_assert_eq!(event.entity().id().shard(256) as u64 % 3, node);
+                    prop_assert_eq!(event.entity_id().shard(256) as u64 % 3, node);
                     seen.push((event.position.offset, portion.raw(event)[0]));
                 }
             }

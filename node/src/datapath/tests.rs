@@ -272,7 +272,7 @@ fn expected(log: &[u8]) -> BTreeMap<String, u64> {
     let mut sums = BTreeMap::new();
     while let Some(EventBatch { events, .. }) = decoder.next_batch(true) {
         for event in events {
-            let workload = event.entity().id().shard(SHARDS) as u32 / 4;
+            let workload = event.entity_id().shard(SHARDS) as u32 / 4;
             *sums.entry(ledger_name(workload, "firewall")).or_default() += 1;
         }
     }

@@ -112,7 +112,7 @@ impl Surroundings {
     fn event(&mut self, source: SourceId, event: &Event) -> Around {
         let late = self.is_late(source, event);
         let mut window = WindowValues::default();
-        let by = group(event.entity().id());
+        let by = group(event.entity_id());
         self.destination(event, by, late, &mut window);
         if let Body::Authentication(auth) = &event.body {
             self.account(event, auth, by, late, &mut window);
@@ -156,7 +156,7 @@ impl Surroundings {
 
     /// A program that a host started, beside what it and the others start.
     fn program(&mut self, event: &Event, process: &Process, by: u64, window: &mut WindowValues) {
-        let (host, program) = (event.entity().id().0, processes::program(process));
+        let (host, program) = (event.entity_id().0, processes::program(process));
         let new = self.standings.touch_by(host, by).start(program, event.time);
         window.set(W::ProcessNewOnHost, f32::from(u8::from(new)));
         let all = self.followings.touch_by(ANY_PROGRAM, by);

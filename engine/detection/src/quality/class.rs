@@ -140,7 +140,7 @@ impl ClassWatch {
         if self.compared >= ALL && !mix64(self.course.records).is_multiple_of(SAMPLED) {
             return;
         }
-        let entity = event.entity().id().0;
+        let entity = event.entity_id().0;
         if self.passes_over(entity) {
             return;
         }

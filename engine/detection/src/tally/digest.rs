@@ -115,7 +115,7 @@ impl Digest {
     pub fn keep(&mut self, event: &Event, score: f32, summary: String) {
         let unusual = Unusual { time: event.time, score, summary, label: event.label.clone() };
         let at = self.events.partition_point(|kept| kept.1.score >= score);
-        self.events.insert(at, (event.entity().id(), unusual));
+        self.events.insert(at, (event.entity_id(), unusual));
         self.events.truncate(EVENTS);
     }
 
