@@ -213,7 +213,8 @@ pub(crate) fn flatten<'a>(fields: Fields<'a>) -> Fields<'a> {
     if !fields.iter().any(|(_, v)| matches!(v, Json::Map(_))) {
         return fields;
     }
-    let mut flat = Vec::with_capacity(fields.len() * 2);
+    let members = |(_, value): &(_, Json<'_>)| if let Json::Map(it) = value { it.len() } else { 1 };
+    let mut flat = Vec::with_capacity(fields.iter().map(members).sum());
     for (name, value) in fields {
         flatten_into(name, value, &mut flat);
     }
@@ -225,7 +226,7 @@ fn flatten_into<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) 
     match value {
         Json::Map(members) if !members.is_empty() => {
             for (inner, value) in members {
-                flatten_into(Cow::Owned(format!("{name}.{inner}")), value, flat);
+                flatten_into(Cow::Owned([&name, ".", &inner].concat()), value, flat);
             }
         }
         value => flat.push((name, value)),

@@ -65,7 +65,7 @@ impl Draft {
 
     /// Keeps all of them.
     pub(crate) fn keep_all(&mut self, fields: Fields<'_>) {
-        self.extra.reserve(fields.len());
+        self.extra.reserve_exact(fields.len());
         for (name, value) in fields {
             self.extra.push((Text::from(name), value.value()));
         }
@@ -122,12 +122,20 @@ fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
     }
 }
 
-/// Leaves the last of equal names, at the place of the first. Few names are compared with each
-/// other; many are looked up, so that a hostile record costs no more than its length.
+/// Leaves the last of equal names, at the place of the first. A name is compared with those before
+/// it when one of them is like it in length and ends; many are looked up, so that a hostile record
+/// costs no more than its length.
 fn drop_repeated(extra: &mut Vec<(Text, Value)>) {
-    const FEW: usize = 24;
+    const FEW: usize = 64;
     let distinct = if extra.len() <= FEW {
-        (1..extra.len()).all(|i| extra[..i].iter().all(|(n, _)| *n != extra[i].0))
+        let mut seen = [false; 256];
+        extra.iter().enumerate().all(|(at, (name, _))| {
+            let end = |byte: Option<u8>| usize::from(byte.unwrap_or(0));
+            let like =
+                name.len() * 67 + end(name.bytes().next()) * 13 + end(name.bytes().next_back());
+            !std::mem::replace(&mut seen[like % 256], true)
+                || extra[..at].iter().all(|(other, _)| other != name)
+        })
     } else {
         let names: BTreeSet<&str> = extra.iter().map(|(n, _)| n.as_str()).collect();
         names.len() == extra.len()
