@@ -1,6 +1,6 @@
 //! How long rules take per event:
-//! `cargo run --release -p detection --example rules_speed [rules [log]]`, where `rules` is a
-//! folder of Sigma files to load besides the pack, and `log` one whose records they judge.
+//! `cargo run --release -p detection --example rules_speed [rules [logs]]`, where `rules` is a
+//! folder of Sigma files. They judge the records of `logs`, in turns with the rule engine alone.
 
 #![allow(
     clippy::disallowed_methods,
@@ -11,11 +11,14 @@
 
 use detection::rules::{EventView, RuleSet, WindowField, WindowValues};
 use intake::{Decoder, Options};
+use rsigma_eval::Engine;
+use rsigma_parser::SigmaRule;
+use std::collections::BTreeMap;
 use std::hint::black_box;
 use std::path::Path;
 use std::time::Instant;
 use threat::event::{ConnState, Flow, Origin, Protocol, Value};
-use threat::{Body, Endpoint, Event, Host, SourceId, Timestamp};
+use threat::{Body, Endpoint, Event, EventClass, Host, SourceId, Text, Timestamp};
 
 fn rule_files(folder: &Path, out: &mut Vec<(String, String)>) {
     for entry in std::fs::read_dir(folder).expect("a folder of rules") {
@@ -88,47 +91,55 @@ fn measure(name: &str, set: &RuleSet, event: &Event, rounds: u32) {
     println!("{name}: {best:.0} ns/event, {} rules routed, {hits} hits", set.routed(event));
 }
 
-/// The rule engine's own ways through the rules for Windows processes, for comparison.
-fn measure_engine(files: &[(String, String)], event: &Event, bloom: bool) {
-    let mut engine = rsigma_eval::Engine::new();
-    let rules: Vec<_> = files
-        .iter()
-        .flat_map(|(_, yaml)| rsigma_parser::parse_sigma_yaml(yaml).unwrap().rules)
-        .filter(|r| {
-            r.logsource.category.as_deref() == Some("process_creation")
-                && r.logsource.product.as_deref() == Some("windows")
-        })
-        .collect();
-    engine.set_bloom_prefilter(bloom);
-    assert!(engine.add_rules(&rules).is_empty());
-    let window = WindowValues::default();
-    let start = Instant::now();
-    for _ in 0..100 {
-        let view = EventView::new(black_box(event), &window, b"");
-        black_box(engine.evaluate(&view));
-    }
-    let nanos = start.elapsed().as_secs_f64() * 1e7;
-    println!("process, engine alone, bloom {bloom}: {nanos:.0} ns/event, {} rules", rules.len());
+/// The log source of an event, as somebody would name it to the rule engine: product, service and
+/// category. Rules that this leaves out cost the engine nothing.
+fn source(event: &Event) -> [&str; 3] {
+    let category = match event.class() {
+        EventClass::Process => "process_creation",
+        EventClass::Dns => "dns",
+        _ => "",
+    };
+    [&event.origin.product, &event.origin.service, category]
 }
 
-fn measure_log(set: &RuleSet, log: &str) {
+/// The rule engine alone: with its index, and only the rules of one log source.
+fn engine(rules: &[SigmaRule], source: [&str; 3], bloom: bool) -> Engine {
+    let mut engine = Engine::new();
+    engine.set_bloom_prefilter(bloom);
+    let meets = |rule: &&SigmaRule| {
+        let asked = [&rule.logsource.product, &rule.logsource.service, &rule.logsource.category];
+        asked.iter().zip(source).all(|(asked, is)| asked.as_deref().is_none_or(|it| it == is))
+    };
+    assert!(engine.add_rules(rules.iter().filter(meets)).is_empty());
+    engine
+}
+
+/// Events, and the seconds and hits of Watchfire, of the engine, and of that with its Bloom filter.
+/// Reading is in none of them; compiling rules is in all.
+fn measure_log(set: &RuleSet, rules: &[SigmaRule], log: &str) -> (usize, [(f64, usize); 3]) {
     let mut decoder = Decoder::new(SourceId(0), Options::default());
     decoder.push(&std::fs::read(log).unwrap());
     decoder.finish();
-    let batches: Vec<_> = std::iter::from_fn(|| decoder.next_batch(true)).collect();
-    let window = WindowValues::default();
-    for round in ["first", "second"] {
-        let (mut events, mut hits) = (0, 0);
-        let start = Instant::now();
-        for batch in &batches {
+    let (window, mut engines) = (WindowValues::default(), BTreeMap::new());
+    let (mut events, mut all) = (0, [(0.0, 0); 3]);
+    while let Some(batch) = decoder.next_batch(true) {
+        events += batch.events.len();
+        for (way, (seconds, hits)) in all.iter_mut().enumerate() {
+            let start = Instant::now();
             for event in &batch.events {
-                hits += set.matches(&EventView::new(event, &window, batch.raw(event))).len();
+                let view = EventView::new(event, &window, batch.raw(event));
+                if way == 0 {
+                    *hits += set.matches(&view).len();
+                    continue;
+                }
+                let known = engines.entry((way, source(event).map(Text::from)));
+                let engine = known.or_insert_with(|| engine(rules, source(event), way == 2));
+                *hits += engine.evaluate(&view).len();
             }
-            events += batch.events.len();
+            *seconds += start.elapsed().as_secs_f64();
         }
-        let nanos = start.elapsed().as_secs_f64() * 1e9 / events as f64;
-        println!("{log}, {round} time: {nanos:.0} ns/event, {events} events, {hits} hits");
     }
+    (events, all)
 }
 
 fn main() {
@@ -148,10 +159,17 @@ fn main() {
     );
     measure("flow, pack and folder", &all, &flow(), 200_000);
     measure("process, pack and folder", &all, &process(), 500);
-    for bloom in [false, true] {
-        measure_engine(&files, &process(), bloom);
-    }
-    if let Some(log) = std::env::args().nth(2) {
-        measure_log(&all, &log);
+    let parsed = files.iter().map(|(_, yaml)| rsigma_parser::parse_sigma_yaml(yaml).unwrap());
+    let rules: Vec<SigmaRule> = parsed.flat_map(|it| it.rules).collect();
+    let (folder, _) = RuleSet::load(false, &files);
+    for log in std::env::args().skip(2) {
+        let (events, all) = measure_log(&folder, &rules, &log);
+        println!("{log}: {events} events");
+        for (name, (seconds, hits)) in ["watchfire", "engine", "engine, bloom"].iter().zip(all) {
+            println!(
+                "  {name:14} {seconds:6.2} s, {:8.0} a second, {hits} hits",
+                events as f64 / seconds
+            );
+        }
     }
 }
