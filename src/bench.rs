@@ -1,10 +1,14 @@
 //! `watchfire bench`: throughput, latency and memory on this machine, end to end and by stage.
 
+mod jobs;
+
 use crate::{exit, runtime};
 use anyhow::Result;
 use clap::Args;
 use node::bench::soak::{self, Soak};
 use node::bench::{self, Load};
+use std::num::NonZeroU16;
+use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
 
@@ -32,6 +36,22 @@ pub struct Arguments {
     /// records. Fails unless all records are counted, back-pressure works and memory stays flat
     #[arg(long, value_name = "MINUTES", value_parser = minutes)]
     soak: Option<Duration>,
+    /// Measure what users do instead, as whole processes: a first file of mixed logs, the same with
+    /// a trained bundle, and sending to three nodes
+    #[arg(long, conflicts_with_all = ["soak", "events", "entities", "hot", "shards", "rate"])]
+    jobs: bool,
+    /// With --jobs: another watchfire, such as the last release, to take turns with
+    #[arg(long, value_name = "PROGRAM", requires = "jobs")]
+    beside: Option<PathBuf>,
+    /// With --jobs: how often each is run
+    #[arg(long, default_value = "3", requires = "jobs")]
+    rounds: NonZeroU16,
+    /// With --jobs: hours of the mixed logs; 10 give the README's sample
+    #[arg(long, default_value_t = 10.0, requires = "jobs")]
+    hours: f64,
+    /// With --jobs: also count the instructions of `detect`, by valgrind; takes minutes
+    #[arg(long, requires = "jobs")]
+    instructions: bool,
 }
 
 fn minutes(text: &str) -> Result<Duration, String> {
@@ -45,6 +65,12 @@ fn minutes(text: &str) -> Result<Duration, String> {
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     if let Some(lasts) = arguments.soak {
         return overload(arguments, lasts);
+    }
+    if arguments.jobs {
+        let Arguments { rounds, hours, instructions, seed, .. } = *arguments;
+        let (beside, rounds) = (arguments.beside.as_deref(), rounds.get());
+        jobs::Jobs { beside, rounds, hours, instructions, seed }.run()?;
+        return Ok(ExitCode::SUCCESS);
     }
     let load = Load {
         events: arguments.events,

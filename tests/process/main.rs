@@ -6,6 +6,7 @@
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
 mod api;
+mod bench;
 mod browser;
 mod bundle;
 mod cluster;

@@ -52,11 +52,40 @@ const TICKS: u64 = 100;
 
 /// Processor time of all threads so far; zero where the host does not tell.
 pub fn processor_time() -> Duration {
-    let stat = fs::read_to_string("/proc/self/stat").unwrap_or_default();
+    time(&stat("self"), OWN)
+}
+
+/// That of the processes that this one started and has waited for.
+pub fn time_of_children() -> Duration {
+    time(&stat("self"), WAITED_FOR)
+}
+
+/// That of another process, while it runs.
+pub fn time_of(process: u32) -> Option<Duration> {
+    let stat = stat(&process.to_string());
+    stat.first().filter(|state| *state != "Z").map(|_| time(&stat, OWN))
+}
+
+/// The processes that another has started.
+pub fn children(of: u32) -> Vec<u32> {
+    let all = fs::read_dir("/proc").into_iter().flatten().flatten();
+    let ids = all.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
+    ids.filter(|id| stat(&id.to_string()).get(1) == Some(&of.to_string())).collect()
+}
+
+/// Where the ticks in user and in kernel mode stand in [`stat`].
+const OWN: usize = 11;
+const WAITED_FOR: usize = 13;
+
+/// What Linux tells of a process, from its state and its parent on.
+fn stat(process: &str) -> Vec<String> {
+    let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
     // The command name may hold blanks: count fields after its closing bracket.
-    let fields = stat.rsplit(')').next().unwrap_or_default();
-    let ticks: u64 =
-        fields.split_whitespace().skip(11).take(2).filter_map(|f| f.parse::<u64>().ok()).sum();
+    stat.rsplit(')').next().unwrap_or_default().split_whitespace().map(Into::into).collect()
+}
+
+fn time(stat: &[String], at: usize) -> Duration {
+    let ticks: u64 = stat.iter().skip(at).take(2).filter_map(|f| f.parse::<u64>().ok()).sum();
     Duration::from_millis(ticks * 1_000 / TICKS)
 }
 
