@@ -29,8 +29,8 @@ const ANSWER_TIME: Duration = Duration::from_secs(6);
 /// Logs of which a node is asked to take some at once: half of what it works on at a time.
 const AT_ONCE: usize = APPENDS / 2;
 
-/// Turns in which each log has a request of its own, after one of several logs was not
-/// acknowledged: some seconds, for a failover to end. Older nodes are tried again that rarely.
+/// Turns at most in which each log has a request of its own, after one of several logs was not
+/// acknowledged. They double with each such failure, so that older nodes are tried rarely.
 const APART: u32 = 64;
 
 /// Why logs are not sent on.
@@ -83,8 +83,8 @@ pub struct Entrance<'a> {
     /// Ends when nothing was acknowledged for too long, whatever the log.
     over: Option<Pin<Box<Sleep>>>,
     reason: String,
-    /// What is left of [`APART`].
-    apart: u32,
+    /// Turns that are left in which each log goes by itself, and how many there were.
+    apart: (u32, u32),
 }
 
 impl<'a> Entrance<'a> {
@@ -97,7 +97,7 @@ impl<'a> Entrance<'a> {
         patience: Duration,
     ) -> Self {
         let reason = "no node has answered yet".into();
-        Self { fabric, nodes, durability, patience, over: None, reason, apart: 0 }
+        Self { fabric, nodes, durability, patience, over: None, reason, apart: (0, 0) }
     }
 
     /// Sends what comes next in time, of all logs at once: of each as much as is hardly later than
@@ -158,15 +158,17 @@ impl<'a> Entrance<'a> {
     /// Sends what comes next, and gives what is said of each log that had its turn.
     async fn hand_over(&mut self, logs: &mut [&mut Log]) -> Result<Vec<(usize, Told)>, Error> {
         let now = SystemClock::start().wall();
-        self.apart = self.apart.saturating_sub(1);
-        if self.apart == 0
+        self.apart.0 = self.apart.0.saturating_sub(1);
+        if self.apart.0 == 0
             && let Some((places, body)) = together::request(logs, self.durability, now)
         {
             if let Ok(DataResponse::Together(all)) = self.ask(body).await {
+                self.apart = (0, 0);
                 let told = all.into_iter().map(|appended| Told::Appended(appended.into()));
                 return Ok(places.into_iter().zip(told).collect());
             }
-            self.apart = APART;
+            let turns = (2 * self.apart.1).clamp(2, APART);
+            self.apart = (turns, turns);
         }
         let this = &*self;
         let ask = |(place, body)| async move { (place, this.append(body).await) };
