@@ -97,6 +97,7 @@ impl Jobs<'_> {
         let (hours, seed) = (self.hours, self.seed);
         for logs in [
             format!("mixed --seed {seed} --hours {hours} --campaign scan --campaign beacon"),
+            format!("first --seed {} --hours 0.05", seed.wrapping_add(2)),
             format!("good --hours {hours} --seed {}", seed.wrapping_add(1)),
             format!("busy --seed {seed} --hours {} --rate 60 --hosts 600", hours / 5.0),
         ] {
@@ -190,6 +191,8 @@ impl Up {
             }
             if said.contains("\nready.") {
                 up.nodes = usage::children(up.child.id());
+                // It waits until entities have owners.
+                program.run(at, "send ../first/conn.log --quiet")?;
                 return Ok(up);
             }
             std::thread::sleep(Duration::from_millis(50));
