@@ -52,6 +52,20 @@ fn a_person_sees_a_threat_arrive_reads_why_and_labels_it() {
     ann.sees("h1", "ws1.corp.example");
     ann.sees("#why", "log");
     ann.sees("#raw", "<b>ann");
+    // What is expected gets an exception, which goes when that is taken back.
+    let exceptions = || {
+        let cluster = "watchfire-cluster/operator.toml";
+        text(&run(at, &["exceptions", "list", "--cluster", cluster]).stdout)
+    };
+    ann.click("#label label:has([value=expected])");
+    ann.click("#label .btn");
+    ben.sees("h1", "No open threats");
+    assert!(exceptions().contains("ws1.corp.example"));
+    ann.click("#told .btn");
+    ann.sees("#told", "Taken back");
+    ben.sees("h1", "1 open threat");
+    assert!(exceptions().starts_with("no exceptions"));
+
     ann.click("#label label:has([value=fp])");
     let since = Instant::now();
     ann.click("#label .btn");
