@@ -92,3 +92,19 @@ async fn the_same_file_gives_the_same_threats_whatever_the_shards() {
         assert_eq!(threats, &seen[0].1, "{shards} shards");
     }
 }
+
+/// Batches of a stream go to the shards one by one, those of a file joined.
+#[tokio::test(flavor = "multi_thread")]
+async fn joining_batches_changes_no_finding_and_no_bundle() {
+    let folder = tempfile::tempdir().unwrap();
+    let (log, text) = (folder.path().join("conn.log"), Conn::log(21, 0.5, true, 30_000));
+    std::fs::write(&log, &text).unwrap();
+    let joined = one_shot(&log, 2, &folder.path().join("findings")).await;
+    let mut stream = Request { shards: 2, ..request(Vec::new()) };
+    stream.readers.push((log.display().to_string(), Box::new(std::io::Cursor::new(text))));
+    let (_stop, stopped) = watch::channel(false);
+    let apart = run(stream, stopped, |_| {}).await.unwrap();
+    assert!(joined.bundle.is_some() && !joined.examples.is_empty());
+    assert_eq!(joined.bundle, apart.bundle);
+    assert_eq!((joined.threats, joined.examples), (apart.threats, apart.examples));
+}
