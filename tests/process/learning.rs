@@ -2,13 +2,15 @@
 
 use crate::api::{admin, ask, kill};
 use crate::bundle::{list, run, uses};
-use crate::cluster::{Up, leader, ports, until};
+use crate::cluster::{Up, leader, ports, processes, until};
+use crate::command::watchfire;
 use crate::conn::Conn;
 use crate::digest;
 use serde_json::{Value, json};
 use std::fs::File;
 use std::io::{Seek, SeekFrom};
 use std::path::Path;
+use std::process::{Child, Stdio};
 use std::time::{Duration, Instant};
 
 const NODES: [&str; 3] = ["ap-1", "eu-1", "us-1"];
@@ -40,6 +42,18 @@ impl Logs {
             std::thread::sleep(Duration::from_millis(2));
         }
     }
+}
+
+/// Kills a node and starts it again; that ends when its standard input does.
+fn restart(at: &Path, node: &str) -> Child {
+    kill(at, node);
+    until("it is gone", || processes(at, node).is_empty().then_some(()));
+    let log = at.join(format!("watchfire-cluster/{node}.log"));
+    let config = format!("watchfire-cluster/{node}.toml");
+    let mut again = watchfire(at);
+    again.args(["node", "--while-stdin", "--config", &config]).stdin(Stdio::piped());
+    again.stdout(Stdio::null()).stderr(File::options().append(true).open(log).unwrap());
+    again.spawn().unwrap()
 }
 
 fn said(at: &Path, line: &str) -> String {
@@ -79,48 +93,63 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
     let mut logs = Logs::from_now_on(at);
     let asked = || ask(port, "POST /api/ml/retraining", &cookie, &Value::Null).unwrap().2;
     assert_eq!([asked(), asked()], [json!({ "cycle": 2 }), json!({ "cycle": 2 })]);
+    let mut started = Vec::new();
     for step in ["gathering rows", "training on dns", "registering its bundle"] {
-        kill(at, logs.first_to_say(&format!("the learning cycle is {step}")));
+        started.push(restart(at, logs.first_to_say(&format!("the learning cycle is {step}"))));
+        logs = Logs::from_now_on(at);
     }
     let began = Instant::now();
-    while !matches!(list(at)["bundles"]["2"]["stage"].as_str(), Some("shadow" | "canary")) {
+    // One that was registered just before a kill may be left as it is.
+    let version = loop {
+        if let Some(version) = status(at)["rollingOut"].as_u64() {
+            break version;
+        }
         assert!(began.elapsed() < PATIENCE, "nobody goes on: {}", status(at));
         std::thread::sleep(Duration::from_millis(500));
-    }
+    };
     assert_eq!(status(at)["active"], 1);
     for node in NODES {
         kill(at, node);
     }
     drop(up);
     let _up = Up::start(at, port, &[]);
-    let (began, mut stages) = (Instant::now(), vec!["canary", "active"]);
+    started.extend(reaches_all(at, version));
+    let compare =
+        |more| said(at, &format!("bundle compare {version} {version} --on day/dns.log{more}"));
+    assert!(compare("").contains("0 go away and 0 come"));
+    let looser = compare(" --budget-b 1%");
+    assert!(looser.contains("B alone") && !looser.contains("A alone"), "{looser}");
+    answers_about_its_models(at, port, &cookie, version);
+}
+
+/// Feeds the cluster until all use a bundle, and kills its leader at each further stage.
+fn reaches_all(at: &Path, version: u64) -> Vec<Child> {
+    let (began, mut stages, mut started) = (Instant::now(), vec!["canary", "active"], Vec::new());
     for round in 0.. {
-        let stage = list(at)["bundles"]["2"]["stage"].clone();
+        let stage = list(at)["bundles"][version.to_string()]["stage"].clone();
         if let Some((place, node)) = stages.iter().position(|it| stage == *it).zip(leader(at)) {
-            stages.remove(place);
-            kill(at, &node);
+            if stages.remove(place) == "active" {
+                // A cycle whose end was not told runs again now.
+                said(at, "learning pin");
+            }
+            started.push(restart(at, &node));
         }
-        if !stages.contains(&"active") && uses(at) == [Some(2); 3] {
+        if !stages.contains(&"active") && uses(at) == [Some(version); 3] {
             break;
         }
-        assert!(began.elapsed() < Duration::from_secs(240), "{}", list(at));
-        said(
-            at,
-            &format!("generate --out more --hours 1 --start {}", 1_767_690_000 + round * 86_400),
-        );
+        assert!(began.elapsed() < PATIENCE, "{}", list(at));
+        let start = 1_767_690_000 + round * 86_400;
+        said(at, &format!("generate --out more --hours 1 --start {start}"));
         said(at, &format!("send more/dns.log --quiet --source more{round}"));
         std::thread::sleep(Duration::from_secs(5));
     }
-    assert!(said(at, "bundle compare 2 2 --on day/dns.log").contains("0 go away and 0 come"));
-    let looser = said(at, "bundle compare 2 2 --budget-b 1% --on day/dns.log");
-    assert!(looser.contains("B alone") && !looser.contains("A alone"), "{looser}");
-    answers_about_its_models(at, port, &cookie);
+    started
 }
 
-fn answers_about_its_models(at: &Path, port: u16, cookie: &str) {
+fn answers_about_its_models(at: &Path, port: u16, cookie: &str, version: u64) {
     let get =
         |route: &str| ask(port, &format!("GET /api/ml/{route}"), cookie, &Value::Null).unwrap().2;
-    assert_eq!(get("model-status")["nodes"]["us-1"]["version"], 2);
+    assert_eq!(get("model-status")["nodes"]["us-1"]["version"], version);
     assert_eq!(get("drift-detection")["classes"][0]["class"], "dns");
     assert!(
         get("feature-importance")["classes"][0]["features"][0]["importance"].as_f64() > Some(0.0)
@@ -130,7 +159,7 @@ fn answers_about_its_models(at: &Path, port: u16, cookie: &str) {
         let body = json!({ "records": log.lines().take(20).collect::<Vec<_>>(), "bundle": bundle });
         ask(port, "POST /api/ml/custom-scoring", cookie, &body).unwrap()
     };
-    let [old, new] = [1, 2].map(|bundle| score(bundle).2["scores"][0].clone());
+    let [old, new] = [1, version].map(|bundle| score(bundle).2["scores"][0].clone());
     assert!(old["line"] == 9 && old["score"].is_null() && new["score"].is_number(), "{old} {new}");
     assert_eq!(score(99).0, 422);
     let key = json!({ "name": "platform", "role": "platform-operator" });
