@@ -37,7 +37,8 @@ pub async fn parts(api: &Shared, ask: &Ask) -> Vec<Part> {
     };
     let new = html! {
         section.panel #new-devices aria-labelledby="new-devices-title" {
-            header { h2 #new-devices-title { "New devices" } span.more { "these events are not findings" } }
+            header { h2 #new-devices-title { "New devices" }
+                span.more { "these events are not findings" } }
             @match &new {
                 Ok(new) => div.body.stack {
                     @if new.devices.is_empty() { p.soft { "None was seen in the last day." } }

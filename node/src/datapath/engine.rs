@@ -284,8 +284,8 @@ impl Dealing {
         Ok(())
     }
 
-    /// Waits for all that has to be done before these events are judged. Gives the id of each source
-    /// with the workloads of its events, if this node may act for all of them then.
+    /// Waits for all that has to be done before these events are judged. Gives the id of each
+    /// source with the workloads of its events, if this node may act for all of them then.
     async fn admit(
         &mut self,
         durability: Durability,
