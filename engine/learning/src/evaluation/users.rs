@@ -27,6 +27,11 @@ const FIRST_PART: usize = 5;
 /// depend on the budget, so that asking for fewer verdicts opens no profile to strangers.
 const LEARNT_TAIL: f32 = 1.1;
 
+/// Commands of a stretch; they overlap by half. A stretch with a tail of [`LEARNT_TAIL`] among the
+/// worst of clean blocks is left out of what is learnt, so that the owner's commands around it do
+/// not carry a stranger's into the profile.
+const STRETCH: usize = 20;
+
 /// An account's commands, cut into blocks in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Account {
@@ -131,34 +136,47 @@ pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged,
     let (early, model) = (train(&first)?, train(&clean)?);
     let mut held = Vec::new();
     for ((account, first), clean) in accounts.iter().zip(&first).zip(&clean) {
-        held.extend(follow(&early, account, first.len()..clean.len(), &alphabet, f32::INFINITY));
+        let all = (f32::INFINITY, f32::INFINITY);
+        held.extend(follow(&early, account, first.len()..clean.len(), &alphabet, all));
     }
-    let own = Calibrator::fit(&held)?.score_at(LEARNT_TAIL);
+    let (held, worst): (Vec<f32>, Vec<f32>) = held.into_iter().unzip();
+    let own = |scores| Calibrator::fit(scores).map(|it| it.score_at(LEARNT_TAIL));
+    let own = (own(&held)?, own(&worst)?);
     let mut scores = Vec::new();
     for account in accounts {
         let later = account.clean..account.end();
         let all = later.clone().zip(follow(&model, account, later, &alphabet, own));
-        scores.extend(all.filter(|(block, _)| account.judged.contains(block)).map(|b| b.1));
+        scores.extend(all.filter(|(block, _)| account.judged.contains(block)).map(|b| b.1.0));
     }
     units::decide(&held, scores, budget)
 }
 
-/// The scores of an account's blocks in order; each that scores under `own` is learnt.
+/// The scores of an account's blocks in order, each with that of its worst stretch. What scores
+/// under `own`, as a block and as a stretch, is learnt.
 fn follow(
     model: &Users,
     account: &Account,
     blocks: Range<usize>,
     alphabet: &Alphabet<'_>,
-    own: f32,
-) -> Vec<f32> {
+    own: (f32, f32),
+) -> Vec<(f32, f32)> {
     let mut profile = Moving::new(model);
     let scores = blocks.map(|block| {
         let block = rows(std::slice::from_ref(account), &[vec![block]], alphabet);
         let score = profile.score(&block).unwrap_or(0.0);
-        if score < own {
-            profile.learn(&block);
+        let (mut worst, mut learnt) = (score, (0..block.len()).collect::<Vec<_>>());
+        for start in (0..block.len().saturating_sub(STRETCH / 2)).step_by(STRETCH / 2) {
+            let stretch: Vec<usize> = (start..block.len().min(start + STRETCH)).collect();
+            let score = profile.score(&block.select(&stretch)).unwrap_or(0.0);
+            worst = worst.max(score);
+            if score >= own.1 {
+                learnt.retain(|row| !stretch.contains(row));
+            }
         }
-        score
+        if score < own.0 {
+            profile.learn(&block.select(&learnt));
+        }
+        (score, worst)
     });
     scores.collect()
 }

@@ -82,7 +82,6 @@ fn strangers_stand_out_also_in_the_accounts_whose_habits_move_most() {
 }
 
 #[test]
-#[ignore = "measures how far strangers teach a profile"]
 fn strangers_who_stay_or_creep_in() {
     let Some(all) = recorded() else { return };
     for (name, run) in [("stays", &[100; 20][..]), ("creeps in", &[20, 40, 60, 80, 100])] {
@@ -98,5 +97,6 @@ fn strangers_who_stay_or_creep_in() {
             }
         }
         println!("{name}: found in the first block, the last, any: {found:?} of {runs}");
+        assert!(found[2] * 5 > runs * 2, "{name}");
     }
 }
