@@ -28,6 +28,9 @@ pub const JSON_NAMES: usize = 1 << 20;
 /// Fields that a typical record has: sized so that the list is allocated once.
 const USUAL_FIELDS: usize = 28;
 
+/// The same of an object inside of it.
+const USUAL_MEMBERS: usize = 12;
+
 /// The members of an object, in their order.
 pub(crate) type Fields<'a> = Vec<(Cow<'a, str>, Json<'a>)>;
 
@@ -154,8 +157,11 @@ impl<'de> Visitor<'de> for Node<'_> {
     }
 
     fn visit_map<A: MapAccess<'de>>(self, mut map: A) -> Result<Json<'de>, A::Error> {
-        let mut fields = Vec::with_capacity(if self.depth == 0 { USUAL_FIELDS } else { 0 });
+        let mut fields = Vec::new();
         while let Some(key) = map.next_key_seed(Key)? {
+            if fields.is_empty() {
+                fields.reserve_exact(if self.depth == 0 { USUAL_FIELDS } else { USUAL_MEMBERS });
+            }
             self.members.set(self.members.get() + 1);
             if self.members.get() > JSON_MEMBERS {
                 return Err(de::Error::custom(WIDTH_MESSAGE));

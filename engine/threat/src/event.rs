@@ -175,6 +175,7 @@ impl Event {
     }
 
     /// Its class.
+    #[inline]
     pub fn class(&self) -> EventClass {
         if self.starts_process() { EventClass::Process } else { self.body.class() }
     }
@@ -201,11 +202,13 @@ impl Event {
 
     /// Whether a host tells of what happened on itself: processes, settings, accounts. Logons are
     /// told apart, and so is what a sensor saw.
+    #[inline]
     pub fn is_of_host(&self) -> bool {
         matches!(self.body, Body::Generic) && self.is_by_host()
     }
 
     /// Whether a host wrote it, of itself or of who logged on to it.
+    #[inline]
     pub fn is_by_host(&self) -> bool {
         matches!(self.origin.product.as_str(), "linux" | "windows")
     }

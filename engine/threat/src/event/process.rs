@@ -27,6 +27,7 @@ const MARKS: [&str; 2] = ["CommandLine", "NewProcessName"];
 
 impl Event {
     /// Whether it is the start of a process.
+    #[inline]
     pub fn starts_process(&self) -> bool {
         self.is_of_host() && MARKS.iter().any(|name| self.extra(name).is_some())
     }
