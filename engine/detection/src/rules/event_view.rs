@@ -60,13 +60,14 @@ pub struct EventView<'a> {
     src: OnceCell<AddressText>,
     dst: OnceCell<AddressText>,
     spaces: OnceCell<bool>,
+    texts: OnceCell<String>,
 }
 
 impl<'a> EventView<'a> {
     /// A view of `event` with its window fields and its raw record (empty where it is not at hand).
     pub const fn new(event: &'a Event, window: &'a WindowValues, raw: &'a [u8]) -> Self {
-        let (src, dst, spaces) = (OnceCell::new(), OnceCell::new(), OnceCell::new());
-        Self { event, window, raw, src, dst, spaces }
+        let (src, dst) = (OnceCell::new(), OnceCell::new());
+        Self { event, window, raw, src, dst, spaces: OnceCell::new(), texts: OnceCell::new() }
     }
 
     /// The event.
@@ -110,6 +111,10 @@ impl<'a> EventView<'a> {
             Field::Typed(t) => typed_value(self, t).or_else(|| self.fallback(t, path)),
             Field::Kept(t) => self.event.extra(path).map(borrowed).or_else(|| typed_value(self, t)),
             Field::Other => self.other(path),
+            Field::Texts => {
+                let all = || rsigma_eval::Event::all_string_values(self).join("\n");
+                Some(EventValue::Str(Cow::Borrowed(self.texts.get_or_init(all))))
+            }
         }
     }
 

@@ -262,6 +262,8 @@ pub enum Field {
     Kept(Typed),
     /// An untyped field.
     Other,
+    /// All texts of the event, one a line: where gates look for keywords.
+    Texts,
 }
 
 impl Field {

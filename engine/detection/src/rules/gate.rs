@@ -125,6 +125,7 @@ impl Gate {
                 Field::Window(_) => 1,
                 Field::Typed(_) => 2,
                 Field::Kept(_) | Field::Other => 3,
+                Field::Texts => 9,
             },
             Self::Not(gate) => gate.cost() + 1,
             Self::All(gates) | Self::Any(gates) => gates.iter().map(Self::cost).sum::<u32>() + 1,
@@ -251,14 +252,18 @@ fn of_detection(detection: &Detection) -> Gate {
         Detection::AllOf(items) => all(items.iter().map(of_item).collect()),
         Detection::AnyOf(parts) => any(parts.iter().map(of_detection).collect()),
         Detection::And(parts) => all(parts.iter().map(of_detection).collect()),
-        Detection::Keywords(_) | Detection::ArrayMatch { .. } | Detection::Conditional { .. } => {
-            Gate::Pass
+        Detection::Keywords(values) => {
+            let field = FieldSpec::new(None, vec![Modifier::Contains]);
+            any(values.iter().map(|value| of_keyword(value, &field)).collect())
         }
+        Detection::ArrayMatch { .. } | Detection::Conditional { .. } => Gate::Pass,
     }
 }
 
 fn of_item(item: &DetectionItem) -> Gate {
-    let Some(path) = &item.field.name else { return Gate::Pass };
+    let Some(path) = &item.field.name else {
+        return any(item.values.iter().map(|value| of_keyword(value, &item.field)).collect());
+    };
     if item.field.has_modifier(Modifier::Exists) {
         let there = item.values == [SigmaValue::Bool(true)];
         return if there { test(path, Check::Present) } else { Gate::Pass };
@@ -269,6 +274,21 @@ fn of_item(item: &DetectionItem) -> Gate {
     }
     let gates = item.values.iter().map(|value| of_value(path, value, &item.field)).collect();
     if item.field.has_modifier(Modifier::All) { all(gates) } else { any(gates) }
+}
+
+/// What is looked for in each text of an event has to be in all of them together.
+fn of_keyword(value: &SigmaValue, field: &FieldSpec) -> Gate {
+    fn loose(gate: Gate) -> Gate {
+        match gate {
+            Gate::Any(gates) => any(gates.into_iter().map(loose).collect()),
+            Gate::Test(test @ Test { check: Check::Contains(_), .. }) => {
+                Gate::Test(Test { field: Field::Texts, exact: false, ..test })
+            }
+            _ => Gate::Pass,
+        }
+    }
+    // No field has this name.
+    loose(of_value("", value, field))
 }
 
 fn test(path: &str, check: Check) -> Gate {
@@ -382,7 +402,8 @@ mod tests {
     use threat::event::{Http, Origin, Value};
     use threat::{Body, Event, Timestamp};
 
-    const FIELDS: [&str; 5] = ["Image", "user_agent", "n", "window.pair.count", "flag"];
+    /// The last one stands for keywords.
+    const FIELDS: [&str; 6] = ["Image", "user_agent", "n", "window.pair.count", "flag", ""];
     const MODIFIERS: [&str; 15] = [
         "",
         "|contains",
@@ -415,7 +436,9 @@ mod tests {
         "'a-b'",
         "s",
     ];
-    const CONDITIONS: [&str; 8] = [
+    const CONDITIONS: [&str; 10] = [
+        "k",
+        "s and not k",
         "s and t",
         "s or t",
         "s and not t",
@@ -435,9 +458,10 @@ mod tests {
             for (f, m, v) in part {
                 // A list of maps in one, a map in the other.
                 let lead = if *name == "s" { "    - " } else { "    " };
-                yaml += &format!("{lead}{}{}: {}\n", FIELDS[*f], MODIFIERS[*m], VALUES[*v]);
+                yaml += &format!("{lead}'{}{}': {}\n", FIELDS[*f], MODIFIERS[*m], VALUES[*v]);
             }
         }
+        yaml += &format!("  k: {}\n", VALUES[items[0].2]);
         yaml += &format!("  condition: {}\n", CONDITIONS[condition]);
         let parsed = rsigma_parser::parse_sigma_yaml(&yaml).ok()?;
         let mut rule = parsed.rules.into_iter().next()?;
@@ -467,8 +491,8 @@ mod tests {
         /// A gate never keeps a rule from matching.
         #[test]
         fn what_a_gate_refuses_cannot_match(
-            items in prop::collection::vec((0..5usize, 0..15usize, 0..13usize), 2..6),
-            condition in 0..8usize,
+            items in prop::collection::vec((0..6usize, 0..15usize, 0..13usize), 2..6),
+            condition in 0..10usize,
             texts in [0..11usize, 0..11usize],
             number in prop::option::of(0..9i64),
             flag in 0..4u8,
@@ -487,6 +511,18 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn keywords_keep_an_event_from_the_engine() {
+        let (gate, _) = rule(&[(0, 0, 8), (0, 0, 0)], 0).unwrap();
+        let admitted = |text| {
+            let (event, window, mut asked) = (event(&[6, text], None, 0), Default::default(), 0);
+            let view = EventView::new(&event, &window, &[]);
+            Index::of(vec![gate.clone()], 0).ask(&view, &mut |_| asked += 1);
+            asked
+        };
+        assert_eq!([1, 5].map(admitted), [1, 0]);
     }
 
     #[test]
