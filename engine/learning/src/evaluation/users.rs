@@ -27,10 +27,12 @@ const FIRST_PART: usize = 5;
 /// depend on the budget, so that asking for fewer verdicts opens no profile to strangers.
 const LEARNT_TAIL: f32 = 1.1;
 
-/// Commands of a stretch; they overlap by half. A stretch with a tail of [`LEARNT_TAIL`] among the
-/// worst of clean blocks is left out of what is learnt, so that the owner's commands around it do
-/// not carry a stranger's into the profile.
+/// Commands of a stretch; they overlap by half.
 const STRETCH: usize = 20;
+
+/// A stretch with this tail among the worst ones of clean blocks is not learnt, so that the owner's
+/// commands around it do not carry a stranger's into the profile. Less keeps owners out, too.
+const STRETCH_TAIL: f32 = 1.5;
 
 /// An account's commands, cut into blocks in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -140,8 +142,8 @@ pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged,
         held.extend(follow(&early, account, first.len()..clean.len(), &alphabet, all));
     }
     let (held, worst): (Vec<f32>, Vec<f32>) = held.into_iter().unzip();
-    let own = |scores| Calibrator::fit(scores).map(|it| it.score_at(LEARNT_TAIL));
-    let own = (own(&held)?, own(&worst)?);
+    let own = |scores, tail| Calibrator::fit(scores).map(|it| it.score_at(tail));
+    let own = (own(&held, LEARNT_TAIL)?, own(&worst, STRETCH_TAIL)?);
     let mut scores = Vec::new();
     for account in accounts {
         let later = account.clean..account.end();

@@ -97,6 +97,6 @@ fn strangers_who_stay_or_creep_in() {
             }
         }
         println!("{name}: found in the first block, the last, any: {found:?} of {runs}");
-        assert!(found[2] * 5 > runs * 2, "{name}");
+        assert!(found[2] * 3 > runs, "{name}");
     }
 }
