@@ -44,10 +44,23 @@ impl Logs {
     }
 }
 
+/// Kills a node. Its ports and files are free when its last thread has ended, and one that learns
+/// waits for all others of the machine.
+fn end(at: &Path, node: &str) {
+    let ids = processes(at, node);
+    kill(at, node);
+    let threads =
+        |id: &u32| std::fs::read_dir(format!("/proc/{id}/task")).map_or(0, Iterator::count);
+    let is_gone = |id: &u32| {
+        let stat = std::fs::read_to_string(format!("/proc/{id}/stat"));
+        stat.ok().is_none_or(|stat| stat.contains(") Z ")) && threads(id) <= 1
+    };
+    until("it is gone", || ids.iter().all(is_gone).then_some(()));
+}
+
 /// Kills a node and starts it again; that ends when its standard input does.
 fn restart(at: &Path, node: &str) -> Child {
-    kill(at, node);
-    until("it is gone", || processes(at, node).is_empty().then_some(()));
+    end(at, node);
     let log = at.join(format!("watchfire-cluster/{node}.log"));
     let config = format!("watchfire-cluster/{node}.toml");
     let mut again = watchfire(at);
@@ -109,7 +122,7 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
     };
     assert_eq!(status(at)["active"], 1);
     for node in NODES {
-        kill(at, node);
+        end(at, node);
     }
     drop(up);
     let _up = Up::start(at, port, &[]);
