@@ -212,8 +212,11 @@ fn time_and_labels_begin_cycles_and_new_devices_are_told() {
     begins_after(25, "schedule");
     said(at, "generate --out day --hours 0.2 --campaign scan");
     said(at, "send day/conn.log --quiet");
-    let finding = until("a finding", || {
-        ask("GET /api/v1/findings", Value::Null).2["threats"][0]["id"].as_str().map(str::to_owned)
+    // Findings of other nodes may be here sooner.
+    let finding = until("the scan is known", || {
+        let all = ask("GET /api/v1/findings", Value::Null).2;
+        let is_scan = |it: &&Value| it.to_string().contains("T1046");
+        all["threats"].as_array()?.iter().find(is_scan)?["id"].as_str().map(str::to_owned)
     });
     said(at, &format!("label {finding} tp --cluster watchfire-cluster/operator.toml"));
     said(at, "learning set --labels 1");
