@@ -83,17 +83,21 @@ fn a_trace_follows_events_from_a_node_to_another_and_to_their_finding() {
 
     // What was added to the configurations stays when the cluster starts again.
     let _up = Up::start(at, first, &two);
-    let line = |n: u32| {
+    let line = |n: u32, first: u32| {
         format!(
             "Jan  5 10:{:02}:{:02} gate1 sshd[7]: Failed password for root from 198.51.100.{} \
              port 40001 ssh2\n",
             n / 60,
             n % 60,
-            7 + n % 9
+            first + n % 9
         )
     };
-    std::fs::write(at.join("auth.log"), (0..1_800).map(line).collect::<String>()).unwrap();
-    assert!(run(at, &["send", "auth.log"]).status.success());
+    // By both nodes: so soon after a start, one of them may own all entities.
+    for (node, first) in [("eu-1", 7), ("us-1", 107)] {
+        let (name, log) = (format!("{node}.log"), (0..1_800).map(|n| line(n, first)));
+        std::fs::write(at.join(&name), log.collect::<String>()).unwrap();
+        assert!(run(at, &["send", &name, "--to", node]).status.success());
+    }
 
     let (judged, told, begun) = until("a trace has all steps over two nodes", || {
         let spans = spans.lock().unwrap();
