@@ -8,6 +8,7 @@
 //! [`observe::Directory`].
 
 pub mod detection;
+pub mod losses;
 pub mod mailbox;
 pub mod observe;
 pub mod ports;

@@ -122,6 +122,18 @@ tests:
               description: 'Close threats that are handled, or have closed ones kept for fewer days.'
   - interval: 1m
     input_series:
+      - { series: 'watchfire_losses_total{instance="eu-1", kind="finding_store_full"}', values: '0 0 5x15' }
+      - { series: 'watchfire_losses_total{instance="us-1", kind="finding_store_full"}', values: '0x17' }
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: WatchfireDataLoss
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: eu-1, kind: finding_store_full }
+            exp_annotations:
+              summary: 'eu-1 discarded data or reached a limit: finding_store_full'
+              description: '`watchfire cluster status` says what was lost and what to do.'
+  - interval: 1m
+    input_series:
       - { series: 'watchfire_certificate_expiry_timestamp_seconds{instance="eu-1"}', values: '86400x10' }
       - { series: 'watchfire_certificate_expiry_timestamp_seconds{instance="us-1"}', values: '8640000x10' }
     alert_rule_test:

@@ -83,6 +83,13 @@ groups:
           summary: "{{ $labels.instance }} has no room for new threats"
           description: Close threats that are handled, or have closed ones kept for fewer days.
 
+      - alert: WatchfireDataLoss
+        expr: increase(watchfire_losses_total[15m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} discarded data or reached a limit: {{ $labels.kind }}"
+          description: "`watchfire cluster status` says what was lost and what to do."
+
       - alert: WatchfireCertificateEnds
         expr: watchfire_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         labels: { severity: warning }

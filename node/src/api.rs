@@ -61,6 +61,7 @@ use crate::host::clock::SystemClock;
 use crate::host::experiments::Experiments;
 use crate::host::tcp::Door;
 use crate::host::{cluster_files, web};
+use crate::monitor::Monitor;
 use crate::operations::{Desk, Findings, pass};
 use crate::responding::Changed;
 use crate::traces::Traces;
@@ -149,6 +150,8 @@ pub struct Shared {
     issuer: Option<Arc<Issuer>>,
     /// Chaos experiments, where the program has what simulates.
     experiments: OnceLock<Arc<Experiments>>,
+    /// The losses, warnings and metrics of the node's subsystems.
+    pub monitor: Arc<Monitor>,
     /// What the pages show.
     pub console: Console,
 }
@@ -179,6 +182,7 @@ impl Shared {
             triage: tokio::sync::Mutex::default(),
             issuer: None,
             experiments: OnceLock::new(),
+            monitor: Arc::default(),
             console: Console::default(),
         }
     }

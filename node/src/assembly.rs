@@ -37,6 +37,7 @@ use actors::detection::recorder::Recorder;
 use actors::detection::threats::{Threats, ThreatsMessage};
 use actors::detection::watch::Watch;
 use actors::detection::{DetectorMessage, EnsembleMessage, FeaturesMessage};
+use actors::losses::Losses;
 use actors::mailbox::{CreditedRef, Inbox};
 use actors::observe::{Directory, Observed};
 use actors::ports::{Buggify, Clock, Threads};
@@ -176,6 +177,8 @@ pub struct Parts {
     pub watch: Arc<dyn Watch>,
     /// What is forecast from; `None` outside of a cluster.
     pub forecasts: Option<Forecasts>,
+    /// Counts discarded data and reached limits.
+    pub losses: Losses,
     /// Planted faults.
     pub buggify: Arc<dyn Buggify>,
     /// Where scoring is done, and what waits for disks.

@@ -1,6 +1,7 @@
 //! Looks after what will hurt this node before long, and warns of it in its log.
 
 use crate::host::{cluster_files, usage};
+use crate::monitor::Monitor;
 use crate::renewal::Renewal;
 use crate::steward::message::HealthView;
 use actors::service::Service;
@@ -21,6 +22,8 @@ pub struct Health {
     pub fabric: Arc<Fabric>,
     /// Hears the clocks of the others.
     pub threats: Arc<Replication>,
+    /// The warnings of the subsystems.
+    pub monitor: Arc<Monitor>,
     /// Gets it a new one in time.
     pub renewal: Renewal,
     /// Why it got none when it asked last.
@@ -49,7 +52,7 @@ impl Health {
         let vitals = self.vitals();
         HealthView {
             certificate_secs: vitals.certificate.map(|(left, _)| left.as_secs()),
-            warnings: vitals.warnings().into_values().collect(),
+            warnings: vitals.warnings().into_values().chain(self.monitor.warnings()).collect(),
         }
     }
 
@@ -66,6 +69,7 @@ impl Health {
                     *lock(&health.not_renewed) = trouble;
                     let due = lock(&health.told).due(health.vitals().warnings(), clock.now());
                     due.values().for_each(|warning| tracing::warn!("{warning}"));
+                    health.monitor.poll();
                     sleep(LOOK_EVERY).await;
                 }
             })

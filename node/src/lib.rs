@@ -22,6 +22,7 @@ pub mod inputs;
 pub mod labels;
 pub mod learn;
 pub mod membership;
+pub mod monitor;
 pub mod nats;
 pub mod operations;
 pub mod reading;

@@ -13,6 +13,7 @@ use crate::host::audit::AuditFile;
 use crate::host::clock::{BootClock, SystemClock};
 use crate::host::cluster_files::{self, Who, random};
 use crate::host::tcp::{Door, Tcp};
+use crate::monitor::Monitor;
 use crate::operations::{Cluster, Findings, Node};
 use crate::responding::{CHANGES, Changed};
 use crate::rollout::Rollout;
@@ -195,6 +196,8 @@ pub struct Running {
     pub traces: Traces,
     /// Tells what changes of findings.
     pub changed: Changed,
+    /// Collects losses, warnings and metrics.
+    pub monitor: Arc<Monitor>,
     who: Who,
 }
 
@@ -247,12 +250,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         // The files are locked from here on: two processes cannot be one node.
         cluster_files::folder(&config.data)?;
         let (storage, threats) = open(config, fatal)?;
-        let is_copy = known.as_ref().is_some_and(|(_, is_copy)| *is_copy);
-        let storage = match how {
-            How::Restored => storage.restored(Others::Lost),
-            _ if is_copy => storage.restored(Others::Awaited),
-            _ => storage,
-        };
+        let storage = mark_restored(storage, how, known.as_ref());
         // Before the node votes: it may take a while, in which one that leads would do nothing.
         let events = detecting::events(config)?;
         let fabric = links(config, credentials);
@@ -267,8 +265,8 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         };
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let (data, models, steward) =
-            (Arc::<DataPath>::default(), Arc::<Rollout>::default(), Arc::<Steward>::default());
+        let (data, models, steward): (Arc<DataPath>, Arc<Rollout>, Arc<Steward>) =
+            Default::default();
         let parts = Parts {
             fabric: Arc::clone(&fabric),
             listener: Box::new(door),
@@ -291,14 +289,39 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         }
         // It was checked when the configuration was read.
         let wanted = config.api.address(&config.listen).unwrap_or_default();
-        let api = Api::new(api_of(config, &member, &fabric), config.api.clone(), wanted);
-        let traces = config.traces.as_ref().map_or_else(Traces::default, |settings| {
-            Traces::to(settings, &config.name, &config.region, Arc::new(SystemClock::start()))
-        });
-        let changed = Changed::new(CHANGES);
+        let shared = api_of(config, &member, &fabric);
+        let monitor = Arc::clone(&shared.monitor);
+        let api = Arc::new(Api::new(shared, config.api.clone(), wanted));
+        let (traces, changed) = (traces(config), Changed::new(CHANGES));
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
-        let api = Arc::new(api);
-        Ok(Running { events, member, data, models, steward, api, fabric, traces, changed, who })
+        Ok(Running {
+            events,
+            member,
+            data,
+            models,
+            steward,
+            api,
+            fabric,
+            traces,
+            changed,
+            monitor,
+            who,
+        })
+    })
+}
+
+/// Marks the storage as restored if the node starts from a copy of its directory.
+fn mark_restored(storage: Storage, how: How, known: Option<&(Who, bool)>) -> Storage {
+    match (how, known) {
+        (How::Restored, _) => storage.restored(Others::Lost),
+        (_, Some((_, true))) => storage.restored(Others::Awaited),
+        _ => storage,
+    }
+}
+
+fn traces(config: &NodeConfig) -> Traces {
+    config.traces.as_ref().map_or_else(Traces::default, |settings| {
+        Traces::to(settings, &config.name, &config.region, Arc::new(SystemClock::start()))
     })
 }
 

@@ -98,6 +98,7 @@ pub fn report(story: Story<'_>) -> RunReport {
             threats_turned_away: found.turned_away,
             ..Overload::default()
         },
+        losses: request.losses.totals(),
         outputs: Outputs {
             report: None,
             findings: request.output.as_ref().map(|p| p.display().to_string()),

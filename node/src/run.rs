@@ -14,6 +14,7 @@ use actors::detection::current::Fixed;
 use actors::detection::models::{Learner, ModelHost, keep};
 use actors::detection::threats::{Final, ThreatsMessage, View};
 use actors::detection::watch::Nobody;
+use actors::losses::Losses;
 use actors::observe::Observed;
 use actors::ports::{Buggify, Clock, Off, Threads};
 use detection::bundle::Bundle;
@@ -103,6 +104,8 @@ pub struct Request {
     pub learns: bool,
     /// The command line, for the report.
     pub command: Vec<String>,
+    /// Counts discarded data and reached limits, for the report.
+    pub losses: Losses,
     /// Planted faults; [`Off`] in production.
     pub buggify: Arc<dyn Buggify>,
     /// Overrides how long a detector may make no progress.
@@ -130,6 +133,7 @@ impl Request {
             seed: 0,
             learns: true,
             command: Vec::new(),
+            losses: Losses::default(),
             buggify: Arc::new(Off),
             patience: None,
         }
@@ -335,6 +339,7 @@ fn parts(
         recorder: Arc::new(recorder.clone()),
         watch: Arc::new(Nobody),
         forecasts: None,
+        losses: request.losses.clone(),
         buggify: Arc::clone(&request.buggify),
         threads: Threads::default(),
         clock: Arc::clone(clock),

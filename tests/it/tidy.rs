@@ -63,6 +63,7 @@ const HOST: &[&str] = &[
 
 /// Files elsewhere that touch the host, with the reason.
 const TOUCHES_HOST: &[(&str, &str)] = &[
+    ("actors/src/losses.rs", "tokio's clock, which simulations pause"),
     ("actors/src/mailbox.rs", "tokio's clock, which simulations pause"),
     ("engine/detection/build.rs", "lists the rule files when it is built"),
     ("store/src/file.rs", "opens, locks and replaces the database's file"),

@@ -28,6 +28,7 @@ mod kills;
 mod known;
 mod label;
 mod learning;
+mod limits;
 mod nodes;
 mod notify;
 mod outlook;

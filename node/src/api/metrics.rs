@@ -6,6 +6,7 @@ use super::problem::Problem;
 use crate::console::pace::judged;
 use crate::host::audit::AuditFile;
 use crate::host::usage::{memory_mib, processor_time};
+use crate::monitor::Metrics;
 use crate::operations::{Findings, level};
 use crate::steward::message::{ActorView, HealthView};
 use axum::extract::State;
@@ -14,41 +15,13 @@ use axum::http::header::CONTENT_TYPE;
 use cluster::control::NodeStatus;
 use cluster::replication::Query;
 use serde_json::Value;
-use std::fmt::Write as _;
 use std::sync::Arc;
 use threat::{DetectorKind, Severity, Timestamp};
 
 /// The text of metrics as Prometheus reads it.
 const TEXT: &str = "text/plain; version=0.0.4";
 
-/// Metrics as they are written.
-#[derive(Default)]
-struct Text(String);
-
-impl Text {
-    /// A metric with its values by labels, each a name and a value.
-    fn add<'a>(
-        &mut self,
-        (name, kind, help): (&str, &str, &str),
-        values: impl IntoIterator<Item = (&'a [(&'a str, &'a str)], f64)>,
-    ) {
-        // Writing to a string does not fail.
-        let _ = writeln!(self.0, "# HELP watchfire_{name} {help}\n# TYPE watchfire_{name} {kind}");
-        for (labels, value) in values {
-            let escaped = |text: &str| text.replace('\\', "\\\\").replace('"', "\\\"");
-            let labels =
-                labels.iter().map(|(name, value)| format!("{name}=\"{}\"", escaped(value)));
-            let labels: Vec<String> = labels.collect();
-            let labels =
-                if labels.is_empty() { String::new() } else { format!("{{{}}}", labels.join(",")) };
-            let _ = writeln!(self.0, "watchfire_{name}{labels} {value}");
-        }
-    }
-
-    fn one(&mut self, metric: (&str, &str, &str), value: f64) {
-        self.add(metric, [(&[][..], value)]);
-    }
-
+impl Metrics {
     fn node(&mut self, status: &NodeStatus, (serving, durable): (bool, bool)) {
         let version =
             [("version", crate::VERSION), ("node", &*status.name), ("region", &*status.region)];
@@ -169,7 +142,7 @@ impl Shared {
 pub async fn read_metrics(
     State(api): State<Arc<Shared>>,
 ) -> Result<([(HeaderName, &'static str); 1], String), Problem> {
-    let mut text = Text::default();
+    let mut text = Metrics::default();
     if let (Some(status), Findings::Cluster(cluster, here)) =
         (api.agreement.status(), &api.findings)
     {
@@ -210,5 +183,6 @@ pub async fn read_metrics(
     text.one(("memory_bytes", "gauge", help), memory_mib() * 1_048_576.0);
     let help = "Processor time that was used.";
     text.one(("cpu_seconds_total", "counter", help), processor_time().as_secs_f64());
-    Ok(([(CONTENT_TYPE, TEXT)], text.0))
+    api.monitor.metrics(&mut text);
+    Ok(([(CONTENT_TYPE, TEXT)], text.finish()))
 }

@@ -147,6 +147,7 @@ impl World {
             recorder: Arc::new(crate::recorder::Nowhere),
             watch,
             forecasts: None,
+            losses: Default::default(),
             buggify: Arc::new(Off),
             threads: Threads::default(),
             clock: Arc::new(SystemClock::start()),

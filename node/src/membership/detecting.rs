@@ -103,6 +103,7 @@ pub fn detect<'a>(
             watch,
             // So is what it forecasts from.
             forecasts: None,
+            losses: running.monitor.losses().clone(),
             buggify: Arc::new(Off),
             threads: Threads::default(),
             clock,
@@ -147,7 +148,9 @@ fn edge(
 }
 
 fn health(config: &NodeConfig, running: &Running) -> Health {
+    running.monitor.register(running.member.replication().clone());
     Health {
+        monitor: Arc::clone(&running.monitor),
         fabric: Arc::clone(&running.fabric),
         threats: Arc::clone(running.member.replication()),
         renewal: Renewal { tls: config.tls.clone(), data: config.data.clone() },

@@ -2,6 +2,7 @@
 
 use crate::host::Received;
 pub use actors::detection::threats::Latency;
+use actors::losses::Loss;
 use detection::drift::Drift;
 use detection::quality::Note;
 use detection::tally::{AccountRisk, NewDevice};
@@ -312,6 +313,9 @@ pub struct RunReport {
     pub drift: Vec<Drift>,
     /// What was turned away.
     pub overload: Overload,
+    /// Discarded data and reached limits, by the name of their [`Loss`].
+    #[serde(default)]
+    pub losses: BTreeMap<String, u64>,
     /// Where to look further.
     pub outputs: Outputs,
 }
@@ -322,6 +326,11 @@ impl RunReport {
         let mut all = IntakeCounts::default();
         self.sources.iter().for_each(|s| all.add(&s.counts));
         all
+    }
+
+    /// Returns the kinds of loss that occurred, with their counts.
+    pub fn lost(&self) -> impl Iterator<Item = (Loss, u64)> {
+        Loss::ALL.iter().filter_map(|kind| Some((*kind, *self.losses.get(kind.name())?)))
     }
 
     /// Threats, the most severe first: severity, score, count, id.

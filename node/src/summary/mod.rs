@@ -304,6 +304,9 @@ fn load(page: &mut Page, r: &RunReport) {
         let n = plural(r.overload.threats_turned_away, "finding", "findings");
         page.note("Limit", &format!("{n} over the limit were counted but not kept"));
     }
+    for (kind, count) in r.lost() {
+        page.note("Limit", &format!("{}: {}; {}", kind.what(), number(count), kind.advice()));
+    }
 }
 
 fn recall(page: &mut Page, r: &RunReport) {
@@ -368,6 +371,6 @@ pub fn json(report: &RunReport) -> Value {
         "incidents": incidents, "findings": r.threats.len(), "labelled": r.labelled,
         "drift": r.drift, "accounts": accounts,
         "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
-        "sources": r.sources, "overload": r.overload, "outputs": r.outputs,
+        "sources": r.sources, "overload": r.overload, "losses": r.losses, "outputs": r.outputs,
     })
 }

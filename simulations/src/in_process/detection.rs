@@ -129,6 +129,7 @@ impl Detecting {
             watch: Arc::new(watch),
             // So is what it forecasts from.
             forecasts: None,
+            losses: Default::default(),
             buggify: self.planted as Arc<dyn Buggify>,
             threads: Threads::Caller,
             clock,

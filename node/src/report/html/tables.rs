@@ -270,6 +270,9 @@ fn overload(r: &RunReport) -> Markup {
         @for (why, n) in o.shed.iter().filter(|(_, n)| **n > 0) {
             dt { "Shed" } dd { (plural(*n, "event", "events")) ": " (t(why)) }
         }
+        @for (kind, count) in r.lost() {
+            dt { "Limit" } dd { (kind.what()) ": " (number(count)) "; " (kind.advice()) }
+        }
         @if o.held_back > 0 {
             dt { "Held back" } dd { (plural(o.held_back, "time", "times"))
                 " a source waited for the shards" }
