@@ -134,6 +134,19 @@ tests:
               description: '`watchfire cluster status` says what was lost and what to do.'
   - interval: 1m
     input_series:
+      - { series: 'watchfire_notification_channel_failing{instance="eu-1", channel="soc"}', values: '1x10' }
+      - { series: 'watchfire_notification_channel_failing{instance="us-1", channel="soc"}', values: '0x10' }
+      - { series: 'watchfire_notification_channel_failing{instance="eu-1", channel="siem"}', values: '0x10' }
+    alert_rule_test:
+      - eval_time: 8m
+        alertname: WatchfireNotificationsFail
+        exp_alerts:
+          - exp_labels: { severity: critical, channel: soc }
+            exp_annotations:
+              summary: 'Notifications to soc are not delivered'
+              description: "`watchfire notify list` shows the service's error. Pending notifications are retried."
+  - interval: 1m
+    input_series:
       - { series: 'watchfire_certificate_expiry_timestamp_seconds{instance="eu-1"}', values: '86400x10' }
       - { series: 'watchfire_certificate_expiry_timestamp_seconds{instance="us-1"}', values: '8640000x10' }
     alert_rule_test:

@@ -90,6 +90,14 @@ groups:
           summary: "{{ $labels.instance }} discarded data or reached a limit: {{ $labels.kind }}"
           description: "`watchfire cluster status` says what was lost and what to do."
 
+      - alert: WatchfireNotificationsFail
+        expr: max by (channel) (watchfire_notification_channel_failing) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "Notifications to {{ $labels.channel }} are not delivered"
+          description: "`watchfire notify list` shows the service's error. Pending notifications are retried."
+
       - alert: WatchfireCertificateEnds
         expr: watchfire_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         labels: { severity: warning }

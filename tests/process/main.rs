@@ -14,6 +14,7 @@ mod command;
 mod config;
 mod conn;
 mod console;
+mod deliveries;
 mod deploy;
 mod digest;
 mod evaluate;

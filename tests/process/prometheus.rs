@@ -70,6 +70,8 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
     let at = &folder.path().canonicalize().unwrap();
     let first = ports(6);
     let _up = Up::start(at, first, &[]);
+    // Delivery metrics exist per channel.
+    assert!(run(at, &["notify", "add", "archive", "file"]).status.success());
     let key = run(at, &["access", "key", "prometheus", "--role", "viewer"]);
     fs::write(at.join("watchfire.key"), text(&key.stdout).lines().next().unwrap()).unwrap();
     let mut config = fs::read_to_string(alerts.join("prometheus.yml")).unwrap();

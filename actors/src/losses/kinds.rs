@@ -41,6 +41,15 @@ losses! {
         "close handled findings, or lower `retention_days`";
 
     // Notifications
+    NotificationRejected, "notification_rejected",
+        "notifications dropped because the service rejects them while it accepts others",
+        "`watchfire notify log` shows the service's reason";
+    MailRecipientRejected, "mail_recipient_rejected",
+        "mails that did not reach all of their recipients",
+        "`watchfire notify log` names the addresses to correct";
+    NotificationSummarized, "notification_summarized",
+        "incidents that a notification only counted because of the rate limit",
+        "see them with `watchfire threats list --open`, or raise the channel's `--severity`";
 
     // Responses
 

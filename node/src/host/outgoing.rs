@@ -1,7 +1,6 @@
 //! Sends what is to be sent, to no other address than a target may have.
 
 use super::issuer::roots;
-use crate::report::words::visible;
 use crate::sinks::address::Allowed;
 use crate::sinks::mail::{Letter, Tls};
 use crate::sinks::sending::{Answer, Http, Piece, Stream};
@@ -163,8 +162,11 @@ impl Outgoing {
             built = built.header(*name, value);
         }
         let wrong = "the address or a secret has characters that no request may have";
-        let built = built.body(&request.body[..]).map_err(|_| wrong.to_owned())?;
-        let mut answer = self.agent.run(built).map_err(|error| words(&error))?;
+        let answer = match request.method {
+            "GET" => built.body(()).map(|built| self.agent.run(built)),
+            _ => built.body(&request.body[..]).map(|built| self.agent.run(built)),
+        };
+        let mut answer = answer.map_err(|_| wrong.to_owned())?.map_err(|error| words(&error))?;
         let retry_after = answer.headers().get("retry-after").and_then(|after| after.to_str().ok());
         let retry_after = retry_after.and_then(|after| after.trim().parse().ok());
         let status = answer.status().as_u16();
@@ -234,19 +236,22 @@ fn hand_over(server: &SmtpTransport, letter: &Letter) -> Result<Answer, String> 
     if to.len() < 2 || !matches!(all.status, 450..460 | 550..560) {
         return Ok(all);
     }
-    let mut taken = None;
+    let mut rejected = Vec::new();
     for one in to {
         let envelope = Envelope::new(letter.envelope.from().cloned(), vec![one.clone()]);
         match send(&envelope.map_err(|error| error.to_string())?) {
-            Ok(answer) if answer.status < 300 => taken = Some(answer),
+            Ok(answer) if answer.status < 300 => {}
             Ok(Answer { status, body, .. }) => {
-                let words = visible(&String::from_utf8_lossy(&body));
-                tracing::warn!("mail for {one} was refused: {status} {words}");
+                let text = String::from_utf8_lossy(&body);
+                rejected.push(format!("not delivered to {one}: SMTP {status}: {text}"));
             }
-            Err(why) => tracing::warn!("mail for {one} was not sent: {why}"),
+            Err(why) => rejected.push(format!("not delivered to {one}: {why}")),
         }
     }
-    Ok(taken.unwrap_or(all))
+    if rejected.len() == to.len() {
+        return Ok(all);
+    }
+    Ok(Answer { status: 250, body: rejected.join("; ").into(), ..Answer::default() })
 }
 
 fn tls_config() -> Result<Arc<ClientConfig>, String> {
@@ -399,6 +404,7 @@ pub(crate) mod tests {
         };
         let sent = send(&["ann@a.example", "gone@a.example", "bob@a.example"]).unwrap();
         assert_eq!((sent.status, taken.try_iter().count()), (250, 2));
+        assert!(sent.body.starts_with(b"not delivered to gone@a.example: SMTP 550"));
         // Why nobody gets it is said.
         let refused = send(&["gone@a.example"]).unwrap();
         assert_eq!((refused.status, &refused.body[..]), (550, &b"5.1.1 nobody"[..]));

@@ -165,15 +165,18 @@ fn sinks(
     view: &Arc<dyn datapath::ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Sinks> {
-    Sinks::new(sinks::Needs {
+    let sinks = Sinks::new(sinks::Needs {
         fabric: Arc::clone(&running.fabric),
         view: running.member.view(),
         me: running.member.me().clone(),
         cluster: Arc::clone(view),
         threats: Arc::clone(running.member.replication()),
         data: config.data.clone(),
+        losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),
-    })
+    });
+    running.monitor.register(sinks.clone());
+    sinks
 }
 
 fn responses(

@@ -159,6 +159,7 @@ impl World {
                 cluster: Arc::new(cluster_view(&member)),
                 threats: Arc::clone(member.replication()),
                 data: path.clone(),
+                losses: Default::default(),
                 clock: Arc::new(SystemClock::start()),
             }),
             retraining: retraining(&member, (&fabric, &store), &path, &host),

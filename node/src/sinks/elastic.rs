@@ -6,7 +6,6 @@ use super::change::Change;
 use super::config::Secret;
 use super::ecs;
 use super::sending::{Answer, Around, Feeds, Http, Judged, Piece, Step, judged};
-use crate::report::words::{cut, visible};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Serialize};
@@ -16,8 +15,13 @@ use utoipa::ToSchema;
 /// Findings of a request.
 const MOST: usize = 500;
 
-/// Characters of a reason that are kept.
-const REASON: usize = 200;
+/// Error types that concern the content of one document. All others concern the index or the key.
+const DOCUMENT_ERRORS: [&str; 4] = [
+    "mapper_parsing_exception",
+    "document_parsing_exception",
+    "strict_dynamic_mapping_exception",
+    "illegal_argument_exception",
+];
 
 /// An index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
@@ -66,26 +70,25 @@ impl Elastic {
 }
 
 /// What became of each document. One that is there already was sent before.
-fn each(answer: &Answer) -> Judged {
+fn each(answer: &Answer, sent: usize) -> Judged {
     let said: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
-    let Some(items) = said["items"].as_array() else {
+    let Some(items) = said["items"].as_array().filter(|items| items.len() == sent) else {
         return Judged::Again("its answer is not that of Elasticsearch".into(), None);
     };
     let mut refused = Vec::new();
     for (place, item) in items.iter().enumerate() {
         let done = &item["create"];
-        match done["status"].as_u64() {
-            Some(200..300 | 409) => {}
-            Some(status @ 400..429) if ![401, 403, 404].contains(&status) => {
-                let reason = done["error"]["reason"].as_str().unwrap_or_default();
-                refused
-                    .push((place, format!("it says {status}: {}", cut(&visible(reason), REASON))));
-            }
-            status => {
-                let status = status.map_or_else(|| "nothing".into(), |status| status.to_string());
-                return Judged::Again(format!("it says {status} to a document"), None);
-            }
+        let status = done["status"].as_u64().unwrap_or_default();
+        if matches!(status, 200..300 | 409) {
+            continue;
         }
+        let [kind, reason] =
+            ["type", "reason"].map(|key| done["error"][key].as_str().unwrap_or_default());
+        let why = format!("status {status} for a document: {kind}: {reason}");
+        if status != 400 || !DOCUMENT_ERRORS.contains(&kind) {
+            return Judged::Again(why, None);
+        }
+        refused.push((place, why));
     }
     if refused.is_empty() { Judged::Taken } else { Judged::Partly(refused) }
 }
@@ -98,7 +101,7 @@ impl Feeds for Elastic {
     fn step(&self, changes: &[Change], _: Around<'_>, answers: &[Answer]) -> Step {
         if let Some(answer) = answers.first() {
             return Step::Over(match judged(answer) {
-                Judged::Taken => each(answer),
+                Judged::Taken => each(answer, changes.len()),
                 other => other,
             });
         }
@@ -123,10 +126,10 @@ mod tests {
     #[test]
     fn what_is_there_already_was_sent_before_and_what_is_wrong_holds_up_nothing() {
         let told = |statuses: &[u16]| {
-            let item = |status: &u16| json!({ "create": { "status": status } });
+            let item = |status: &u16| json!({ "create": { "status": status, "error": { "type": DOCUMENT_ERRORS[0] } } });
             let items: Vec<Value> = statuses.iter().map(item).collect();
             let body = json!({ "errors": true, "items": items }).to_string().into();
-            each(&Answer { status: 200, retry_after: None, body })
+            each(&Answer { status: 200, retry_after: None, body }, statuses.len())
         };
         assert_eq!(told(&[201, 409]), Judged::Taken);
         assert!(matches!(told(&[201, 400]), Judged::Partly(some) if some[0].0 == 1));

@@ -71,11 +71,45 @@ impl Jira {
         format!("{}, project {}", place(&self.url), self.project)
     }
 
+    /// Returns a POST request, or a GET request if there is no body.
     fn request(&self, path: &str, body: &Value) -> Step {
         let url = format!("{}/rest/api/3/{path}", self.url.trim_end_matches('/'));
         let account = format!("{}:{}", self.user, self.token.show());
         let account = format!("Basic {}", STANDARD.encode(account));
-        Step::Send(Piece::Http(Http::json(&url, body).with("authorization", account)))
+        let request = match body {
+            Value::Null => Http { method: "GET", url, headers: Vec::new(), body: Vec::new() },
+            body => Http::json(&url, body),
+        };
+        Step::Send(Piece::Http(request.with("authorization", account)))
+    }
+
+    /// Returns `outcome` unless the token is invalid. Jira treats a caller with an expired token
+    /// as anonymous: searches are empty and writes get 400. Only `myself` answers 401.
+    fn unless_anonymous(&self, myself: Option<&Answer>, outcome: Judged) -> Step {
+        match myself {
+            None => self.request("myself", &Value::Null),
+            // A valid token that lacks the scope for this route gets 401, too.
+            Some(answer) if answer.status == 401 && !answer.error_text().contains("scope") => {
+                let why = format!("the API token is invalid or expired: {}", answer.error_text());
+                Step::Over(Judged::Again(why, None))
+            }
+            Some(answer) if outcome == Judged::Taken && matches!(answer.status, 429 | 500..) => {
+                Step::Over(judged(answer))
+            }
+            Some(_) => Step::Over(outcome),
+        }
+    }
+
+    /// Handles a failed request. Watchfire bounds every field that it sends, so a rejection means
+    /// a wrong project, issue type, required field or permission, all of which can be repaired.
+    fn failure(&self, answer: &Answer, myself: Option<&Answer>) -> Step {
+        match judged(answer) {
+            Judged::Refused(why) => {
+                let why = format!("check the project and the account: {why}");
+                self.unless_anonymous(myself, Judged::Again(why, None))
+            }
+            other => Step::Over(other),
+        }
     }
 
     fn issue(&self, story: &Story) -> Value {
@@ -115,29 +149,27 @@ impl Tells for Jira {
             let query = json!({ "jql": jql, "fields": ["summary"], "maxResults": 1 });
             return self.request("search/jql", &query);
         };
-        if let Some(answer) = rest.first() {
-            return Step::Over(judged(answer));
-        }
         if found.status != 200 {
-            return Step::Over(match judged(found) {
-                Judged::Refused(why) => {
-                    Judged::Again(format!("{why}: check the project and the account"), None)
-                }
-                other => other,
-            });
+            return self.failure(found, rest.first());
         }
         let found: Value = serde_json::from_slice(&found.body).unwrap_or_default();
         let key = found["issues"][0]["key"].as_str();
         // It comes from elsewhere and becomes part of a path.
         let key =
             key.filter(|key| key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)));
-        match key {
-            None if story.news == News::Over => Step::Over(Judged::Taken),
-            None => self.request("issue", &self.issue(story)),
-            Some(_) if story.news == News::New && story.since == 0 => Step::Over(Judged::Taken),
-            Some(key) => {
+        match (key, rest) {
+            (None, _) if story.news == News::Over => {
+                self.unless_anonymous(rest.first(), Judged::Taken)
+            }
+            (Some(_), _) if story.news == News::New && story.since == 0 => {
+                Step::Over(Judged::Taken)
+            }
+            (None, []) => self.request("issue", &self.issue(story)),
+            (Some(key), []) => {
                 self.request(&format!("issue/{key}/comment"), &json!({ "body": document(story) }))
             }
+            (_, [written, ..]) if (200..300).contains(&written.status) => Step::Over(Judged::Taken),
+            (_, [written, myself @ ..]) => self.failure(written, myself.first()),
         }
     }
 }
@@ -180,5 +212,18 @@ mod tests {
         ));
         story.news = News::Graver(threat::Severity::Low);
         assert_eq!(sent(jira.step(&story, around(), &[one])).0, "issue/SOC-7/comment");
+    }
+
+    #[test]
+    fn empty_search_with_expired_token_does_not_discard_the_closing_comment() {
+        let account = ("ann@example.com".into(), Secret::new("t".into()));
+        let jira = Jira::new("https://a.atlassian.net/".into(), "SOC".into(), account, None);
+        let story = Story { news: News::Over, ..hostile_story() };
+        let after = |myself: u16| {
+            let answers = [200, myself].map(|status| Answer { status, ..Answer::default() });
+            jira.step(&story, around(), &answers)
+        };
+        assert!(matches!(after(401), Step::Over(Judged::Again(..))));
+        assert!(matches!(after(200), Step::Over(Judged::Taken)));
     }
 }

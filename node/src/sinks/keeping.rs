@@ -8,6 +8,7 @@ use super::told::{Entry, News, State, Told};
 use crate::datapath::ClusterView;
 use crate::host::documents::Documents;
 use crate::host::notes::{Error, Notes};
+use crate::monitor::Losses;
 use crate::report::words::time;
 use crate::rollout::asking;
 use actors::ports::Clock;
@@ -41,6 +42,8 @@ pub struct Needs {
     pub threats: Arc<Replication>,
     /// The node's folder.
     pub data: PathBuf,
+    /// Counts dropped notifications.
+    pub losses: Losses,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
@@ -49,7 +52,9 @@ pub struct Needs {
 pub struct Sinks {
     pub(super) needs: Needs,
     pub(super) notes: Notes,
-    statuses: Mutex<BTreeMap<String, Status>>,
+    pub(super) statuses: Mutex<BTreeMap<String, Status>>,
+    /// Delivery attempts since the start, by channel and outcome.
+    pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<Outcome, u64>>>,
     /// What targets were told, for as long as another node asks for it page by page.
     asked: Mutex<BTreeMap<String, Arc<Told>>>,
     /// A target was tested: what waits for it is sent at once.
@@ -60,8 +65,8 @@ impl Sinks {
     /// Those of a node.
     pub fn new(needs: Needs) -> Arc<Self> {
         let notes = Notes::new(&needs.data);
-        let (statuses, asked) = (Mutex::default(), Mutex::default());
-        Arc::new(Self { needs, notes, statuses, asked, tested: Notify::new() })
+        let (statuses, deliveries, asked) = Default::default();
+        Arc::new(Self { needs, notes, statuses, deliveries, asked, tested: Notify::new() })
     }
 
     /// Tells for as long as the node runs.
@@ -98,6 +103,7 @@ impl Sinks {
                     running.insert(name.clone(), (hash.clone(), task));
                 }
             }
+            lock(&self.deliveries).retain(|name, _| named.contains_key(name));
             self.notes.keep(|name| named.contains_key(name));
             tokio::select! {
                 changed = changes.changed() => if changed.is_err() {
@@ -115,7 +121,7 @@ impl Sinks {
     }
 
     /// The targets that are agreed on, each with the hash of its document and who gave it.
-    fn named(&self) -> BTreeMap<String, (String, String)> {
+    pub(super) fn named(&self) -> BTreeMap<String, (String, String)> {
         let look = |log: &ControlLog| {
             let all = log.documents().all().iter();
             let targets = all.filter_map(|(name, document)| {

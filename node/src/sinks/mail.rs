@@ -145,10 +145,12 @@ impl Tells for Mail {
                 None => Step::Over(Judged::Refused("no letter can be made of it".into())),
             };
         };
-        let why = format!("it says {status} {}", visible(&String::from_utf8_lossy(body)));
+        let why = format!("SMTP {status}: {}", String::from_utf8_lossy(body));
         Step::Over(match status {
-            200..300 => Judged::Taken,
-            // Too large, or taken for spam.
+            200..300 if body.is_empty() => Judged::Taken,
+            // The body names the recipients that were rejected.
+            200..300 => Judged::Partly(vec![(0, String::from_utf8_lossy(body).into_owned())]),
+            // Too large or spam, but also a full mailbox or a relay that denies access.
             552 | 554 => Judged::Refused(why),
             _ => Judged::Again(why, None),
         })

@@ -9,13 +9,16 @@ use super::limits::{
     RETRY_AFTER, SHARE_EVERY, WINDOW,
 };
 use super::message::{Noted, Outcome};
+use super::redaction::Redactor;
+use super::rejections::{Decision, Rejections};
 use super::sending::{Answer, Around, Judged, Step};
 use super::stories::{self, Known, Story, fold, limit};
-use super::targets::Way;
+use super::targets::{Target, Way};
 use super::told::{Entry, News, State, Told};
 use super::trial;
 use crate::host::cluster_files::random;
 use crate::host::outgoing::Outgoing;
+use crate::monitor::Loss;
 use crate::report::words::{time, visible};
 use cluster::replication::{Rank, Record};
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,9 +27,6 @@ use std::time::Duration;
 use threat::{ThreatId, Timestamp};
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
-
-/// Findings that a target may refuse before it is known to take any: then the target is at fault.
-const DOUBTS: usize = 3;
 
 /// Why a round ended early.
 struct Trouble {
@@ -60,8 +60,8 @@ pub struct Rounds {
     failures: u32,
     /// All failures.
     troubles: usize,
-    /// Whether it has taken something.
-    works: bool,
+    /// Messages that were rejected and are still pending.
+    rejections: Rejections,
     /// Messages to people that were not taken.
     failed: BTreeSet<String>,
     /// How many findings are sent at once.
@@ -99,7 +99,7 @@ impl Rounds {
                 let pause = rounds.round().await;
                 tokio::select! {
                     () = sleep(pause) => {}
-                    () = sinks.tested.notified() => {}
+                    () = sinks.tested.notified() => rounds.rejections.retry_now(),
                 }
             }
             sinks.tell_others(&name, std::mem::take(&mut rounds.news)).await;
@@ -112,7 +112,7 @@ impl Rounds {
     fn new(sinks: Arc<Sinks>, config: Arc<Config>, told: Told) -> Self {
         let way = way(&sinks, &config);
         let (news, window) = (News::default(), (Duration::ZERO, 0));
-        let (telling, quiet, failures, works, batch) = (None, None, 0, false, usize::MAX);
+        let (telling, quiet, failures, batch) = (None, None, 0, usize::MAX);
         let (shared, troubles, failed) = (Duration::ZERO, 0, BTreeSet::new());
         Self {
             sinks,
@@ -125,7 +125,7 @@ impl Rounds {
             quiet,
             failures,
             troubles,
-            works,
+            rejections: Rejections::default(),
             failed,
             batch,
             window,
@@ -144,7 +144,9 @@ impl Rounds {
         let people = config.wanted.target.is_for_people();
         let every = if people { FOLD_EVERY } else { LOOK_EVERY };
         let digest = sinks.needs.threats.digest();
-        if self.quiet == Some(digest) || !config.wanted.filter.is_on_duty(self.wall()) {
+        let is_retry_due = self.rejections.is_due(sinks.needs.clock.now());
+        let is_quiet = self.quiet == Some(digest) && !is_retry_due;
+        if is_quiet || !config.wanted.filter.is_on_duty(self.wall()) {
             return every;
         }
         let done = if people { self.tell_people().await } else { self.feed().await };
@@ -152,7 +154,8 @@ impl Rounds {
             Ok(Rest { whole, pause }) => {
                 self.failures = 0;
                 self.quiet = whole.then_some(digest);
-                sinks.set(&config.name, |status| status.problem = None);
+                let problem = self.rejections.reason().map(str::to_owned);
+                sinks.set(&config.name, |status| status.problem = problem);
                 if whole { pause.max(every) } else { pause }
             }
             Err(Trouble { why, after }) => {
@@ -176,17 +179,26 @@ impl Rounds {
     async fn feed(&mut self) -> Result<Rest, Trouble> {
         let (config, began) = (Arc::clone(&self.config), self.sinks.needs.clock.now());
         let Way::Programs(feeds) = config.wanted.target.way() else { return Ok(Rest::none()) };
-        let found = self.changes().await;
+        let (found, is_cut) = self.changes().await;
         let pause = (self.sinks.needs.clock.now() - began) * IDLE;
-        let (mut rest, mut refused) = (&found[..], Vec::new());
-        while !rest.is_empty() {
+        let (mut rest, mut held) = (&found[..], 0);
+        // Held messages come last, so the first one that must wait ends the round.
+        while let Some(first) = rest.first().filter(|first| !self.must_wait(first.record.id)) {
             if !self.sinks.sends_to(&config.name) {
                 return Ok(Rest { whole: false, pause: Duration::ZERO });
             }
-            self.waits_for(rest.len());
+            self.waits_for(rest.len() + held);
             self.batch = self.batch.clamp(1, feeds.most());
             let (now, later) = rest.split_at(self.batch.min(rest.len()));
-            match self.deliver(|around, answers| feeds.step(now, around, answers)).await {
+            let (id, what) = (first.id(), title(&first.record));
+            let outcome = match self.deliver(|at, answers| feeds.step(now, at, answers)).await {
+                // With no document accepted, the index may be at fault.
+                Judged::Partly(mut all) if all.len() == now.len() => {
+                    Judged::Refused(all.swap_remove(0).1)
+                }
+                other => other,
+            };
+            match outcome {
                 Judged::Taken => self.took(now, &[]),
                 Judged::Partly(some) => self.took(now, &some),
                 Judged::Refused(_) if now.len() > 1 => {
@@ -194,56 +206,64 @@ impl Rounds {
                     self.batch = now.len() / 2;
                     continue;
                 }
-                Judged::Refused(why) => refused.push((&now[0], why)),
-                other => return Err(self.trouble(other, &now[0].id(), &title(&now[0].record))),
-            }
-            if !self.works && refused.len() == DOUBTS {
-                break;
+                Judged::Refused(why) => match self.reject(first.record.id, &id, &what, why) {
+                    true => self.mark_changes(now),
+                    false => held += 1,
+                },
+                other => return Err(self.trouble(other, &id, &what)),
             }
             rest = later;
         }
-        for (change, why) in refused {
-            if !self.works {
-                let why = format!("it refuses all that it is sent: {why}");
-                let why = Judged::Again(why, None);
-                return Err(self.trouble(why, &change.id(), &title(&change.record)));
-            }
-            self.took(std::slice::from_ref(change), &[(0, why)]);
-        }
-        self.waits_for(0);
-        let whole = found.len() < FOUND;
+        held += rest.len();
+        self.rejections.end_round(held, self.sinks.needs.clock.now());
+        self.waits_for(held);
+        let whole = !is_cut && (held > 0 || found.len() < FOUND);
         Ok(Rest { whole, pause: if whole { pause } else { Duration::ZERO } })
     }
 
-    /// What a program was not told yet, the earliest first.
-    async fn changes(&self) -> Vec<Change> {
-        let (told, wanted) = (&self.told, &self.config.wanted);
-        let mut found = Vec::new();
+    /// Returns the pending changes, the earliest first and rejected ones last, and whether there
+    /// may be more new ones.
+    async fn changes(&self) -> (Vec<Change>, bool) {
+        let (told, wanted, rejections) = (&self.told, &self.config.wanted, &self.rejections);
+        let (mut found, mut held) = (Vec::new(), Vec::new());
         let look = |record: &Record| {
-            if found.len() < FOUND
+            // Rejected messages have their own room, so that they cannot crowd out new ones.
+            let list = if rejections.is_held(record.id) { &mut held } else { &mut found };
+            if list.len() < FOUND
                 && told.lacks(record)
                 && wanted.filter.wants(record, wanted.least())
             {
-                found.push(Change::since(told.get(record.id), record.clone()));
+                list.push(Change::since(told.get(record.id), record.clone()));
             }
         };
         self.sinks.needs.threats.each(look).await;
+        let is_cut = found.len() == FOUND;
         found.sort_by_key(|change| (change.record.last_seen, change.record.id));
+        held.sort_by_key(|change| rejections.turn(change.record.id));
         // One that has a target fail must not hold up the others for ever.
-        let first = self.troubles % found.len().max(1);
-        found.rotate_left(first);
-        found
+        for list in [&mut found, &mut held] {
+            let first = self.troubles % list.len().max(1);
+            list.rotate_left(first);
+        }
+        found.append(&mut held);
+        (found, is_cut)
     }
 
-    /// Notes that findings were taken, but for some that were refused for good.
-    fn took(&mut self, changes: &[Change], refused: &[(usize, String)]) {
-        (self.works, self.failures) = (true, 0);
-        self.batch = self.batch.saturating_mul(2);
+    /// Marks changes as no longer pending.
+    fn mark_changes(&mut self, changes: &[Change]) {
         let at = self.sinks.now();
         let mark = |change: &Change| {
             (change.record.id, Entry { at, said: at, state: State::of(&change.record) })
         };
         self.mark(changes.iter().map(mark).collect());
+    }
+
+    /// Notes that findings were taken, but for some that were refused for good.
+    fn took(&mut self, changes: &[Change], refused: &[(usize, String)]) {
+        self.failures = 0;
+        self.rejections.accept(changes.iter().map(|change| change.record.id));
+        self.batch = self.batch.saturating_mul(2);
+        self.mark_changes(changes);
         let note = |(place, change): (usize, &Change)| {
             let why = refused.iter().find(|(at, _)| *at == place).map(|(_, why)| why.clone());
             let outcome = if why.is_some() { Outcome::Refused } else { Outcome::Sent };
@@ -267,34 +287,52 @@ impl Rounds {
         let all = folded.stories.len();
         let mut stories = limit(folded.stories, MESSAGES.saturating_sub(self.window.1));
         // One that has a target fail must not hold up the others.
-        stories.sort_by_key(|story| self.failed.contains(&story.id()));
+        stories.sort_by_key(|story| {
+            (self.failed.contains(&story.id()), self.rejections.turn(story.lead))
+        });
         let told: usize = stories.iter().map(Story::attacks).sum();
+        let mut held = 0;
         for (sent, story) in stories.into_iter().enumerate() {
-            self.waits_for(all - sent);
+            self.waits_for(all - sent + held);
+            if self.must_wait(story.lead) {
+                held += 1;
+                continue;
+            }
             let (id, what) = (story.id(), story.title());
             match self.deliver(|around, answers| tells.step(&story, around, answers)).await {
-                Judged::Taken | Judged::Partly(_) => {
-                    (self.works, self.failures) = (true, 0);
-                    self.sinks.log(&[self.noted(&id, &what, Outcome::Sent, None)]);
-                }
-                Judged::Refused(why) if self.works => {
-                    self.sinks.log(&[self.noted(&id, &what, Outcome::Refused, Some(why))]);
+                Judged::Taken => self.took_story(&story, None),
+                Judged::Partly(mut some) => self.took_story(&story, some.pop().map(|(_, why)| why)),
+                Judged::Refused(why) => {
+                    if !self.reject(story.lead, &id, &what, why) {
+                        held += 1;
+                        continue;
+                    }
                 }
                 other => {
                     self.failed.insert(id.clone());
-                    let other = match other {
-                        Judged::Refused(why) => Judged::Again(why, None),
-                        other => other,
-                    };
                     return Err(self.trouble(other, &id, &what));
                 }
             }
+            self.failed.remove(&id);
             self.window.1 += 1;
             self.mark(story.told());
         }
+        self.rejections.end_round(held, clock.now());
         // What found no room is told when there is some.
-        self.waits_for(all - told);
+        self.waits_for(all - told + held);
         Ok(Rest { whole: told == all, pause: pause.max(FOLD_EVERY) })
+    }
+
+    /// Records an accepted message to people. `undelivered` names recipients that were rejected.
+    fn took_story(&mut self, story: &Story, undelivered: Option<String>) {
+        self.failures = 0;
+        self.rejections.accept([story.lead]);
+        let losses = &self.sinks.needs.losses;
+        losses.record(Loss::MailRecipientRejected, u64::from(undelivered.is_some()));
+        if let stories::News::More(attacks) = story.news {
+            losses.record(Loss::NotificationSummarized, attacks as u64);
+        }
+        self.sinks.log(&[self.noted(&story.id(), &story.title(), Outcome::Sent, undelivered)]);
     }
 
     /// What is to be folded: what is new, and what it may belong to.
@@ -317,7 +355,26 @@ impl Rounds {
 
     /// Sends a message step by step.
     async fn deliver(&self, step: impl Fn(Around<'_>, &[Answer]) -> Step + Send) -> Judged {
-        deliver(&self.sinks, &self.way, step).await
+        deliver(&self.sinks, &self.way, &self.config.wanted.target, step).await
+    }
+
+    /// Records a rejection. Returns whether the message is dropped.
+    fn reject(&mut self, finding: ThreatId, id: &str, what: &str, why: String) -> bool {
+        let decision = self.rejections.reject(finding, &why);
+        if decision == Decision::Drop {
+            self.sinks.log(&[self.noted(id, what, Outcome::Refused, Some(why))]);
+            return true;
+        }
+        self.sinks.count(&self.config.name, Outcome::Failed);
+        if decision == Decision::Hold {
+            self.sinks.log(&[self.noted(id, what, Outcome::Failed, Some(why))]);
+        }
+        false
+    }
+
+    /// Returns whether a message was rejected before and must wait for its retry.
+    fn must_wait(&self, finding: ThreatId) -> bool {
+        self.rejections.is_held(finding) && !self.rejections.is_due(self.sinks.needs.clock.now())
     }
 
     fn trouble(&mut self, judged: Judged, id: &str, what: &str) -> Trouble {
@@ -331,6 +388,7 @@ impl Rounds {
             _ => ("it was not taken".into(), None),
         };
         self.troubles += 1;
+        self.sinks.count(&self.config.name, Outcome::Failed);
         // Later ones say the same.
         if self.failures == 0 {
             self.sinks.log(&[self.noted(id, what, Outcome::Failed, Some(why.clone()))]);
@@ -343,6 +401,12 @@ impl Rounds {
         if outcome == Outcome::Sent {
             self.sinks.set(&self.config.name, |status| status.last = Some(now.clone()));
         }
+        // Failures are counted where they occur, since only the first of a series is logged.
+        if outcome != Outcome::Failed {
+            self.sinks.count(&self.config.name, outcome);
+        }
+        let is_dropped = outcome == Outcome::Refused;
+        self.sinks.needs.losses.record(Loss::NotificationRejected, u64::from(is_dropped));
         let (target, node) = (self.config.name.clone(), self.sinks.needs.me.name.clone());
         Noted { at: now, target, node, id: id.into(), what: what.into(), outcome, why }
     }
@@ -399,18 +463,20 @@ fn title(record: &Record) -> String {
 async fn deliver(
     sinks: &Sinks,
     way: &Arc<Outgoing>,
+    target: &Target,
     step: impl Fn(Around<'_>, &[Answer]) -> Step + Send,
 ) -> Judged {
-    let mut answers = Vec::new();
+    let (mut answers, mut redactor) = (Vec::new(), Redactor::new(target));
     loop {
         let around = Around { now: sinks.needs.clock.wall(), node: &sinks.needs.me.name };
         let piece = match step(around, &answers) {
-            Step::Over(judged) => return judged,
+            Step::Over(judged) => return redactor.apply(judged),
             Step::Send(piece) => piece,
         };
+        redactor.add_request(&piece);
         match Arc::clone(way).post(piece).await {
             Ok(answer) => answers.push(answer),
-            Err(why) => return Judged::Again(why, None),
+            Err(why) => return redactor.apply(Judged::Again(why, None)),
         }
     }
 }
@@ -420,16 +486,18 @@ async fn deliver(
 /// # Errors
 /// Why it was not taken.
 pub async fn test(sinks: &Sinks, config: &Config) -> Result<(), String> {
-    let way = way(sinks, config);
+    let (way, target) = (way(sinks, config), &config.wanted.target);
     let sent = async {
-        match config.wanted.target.way() {
+        match target.way() {
             Way::Programs(feeds) => {
                 let change = [Change::since(None, trial::record(sinks.needs.clock.wall()))];
-                deliver(sinks, &way, |around, answers| feeds.step(&change, around, answers)).await
+                deliver(sinks, &way, target, |around, answers| feeds.step(&change, around, answers))
+                    .await
             }
             Way::People(tells) => {
                 let story = trial::story(sinks.needs.clock.wall());
-                deliver(sinks, &way, |around, answers| tells.step(&story, around, answers)).await
+                deliver(sinks, &way, target, |around, answers| tells.step(&story, around, answers))
+                    .await
             }
         }
     };

@@ -68,14 +68,24 @@ pub struct Answer {
     pub body: Vec<u8>,
 }
 
+impl Answer {
+    /// Returns the status and the service's own text. Redact it before showing it.
+    pub fn error_text(&self) -> String {
+        match String::from_utf8_lossy(&self.body).trim() {
+            "" => format!("HTTP {}", self.status),
+            text => format!("HTTP {}: {text}", self.status),
+        }
+    }
+}
+
 /// What became of what was sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judged {
     /// All of it was taken.
     Taken,
-    /// Some of several findings were refused for good, by their place.
+    /// Some findings of a batch, given by index, or some recipients of a mail were rejected.
     Partly(Vec<(usize, String)>),
-    /// It was refused for good: it will not be taken another time.
+    /// It was rejected. The fault may be in the message or in the channel.
     Refused(String),
     /// It may be taken another time, after so many seconds if that was said.
     Again(String, Option<u64>),
@@ -135,11 +145,12 @@ pub fn judged(answer: &Answer) -> Judged {
             Judged::Again(format!("it sends elsewhere ({status}), which is not followed"), None)
         }
         410 => Judged::Gone,
-        400 | 409 | 413 | 414 | 415 | 422 | 431 => Judged::Refused(format!("it says {status}")),
-        401 | 403 | 404 => {
-            Judged::Again(format!("it says {status}: check the address and the secret"), None)
-        }
-        _ => Judged::Again(format!("it says {status}"), answer.retry_after),
+        400 | 409 | 413 | 422 => Judged::Refused(answer.error_text()),
+        401 | 403 | 404 => Judged::Again(
+            format!("check the address and the secret: {}", answer.error_text()),
+            None,
+        ),
+        _ => Judged::Again(answer.error_text(), answer.retry_after),
     }
 }
 

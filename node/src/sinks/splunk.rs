@@ -77,7 +77,7 @@ impl Feeds for Splunk {
             let code = said["code"].as_i64();
             return Step::Over(match judged(answer) {
                 Judged::Refused(why) if code.is_some_and(|code| MENDED.contains(&code)) => {
-                    Judged::Again(format!("{why}: check the token and the index"), None)
+                    Judged::Again(format!("check the token and the index: {why}"), None)
                 }
                 other => other,
             });

@@ -1,0 +1,158 @@
+//! Decides whether a rejection is the fault of one message or of the notification channel.
+//!
+//! Services answer 400 for a malformed message, but also for an expired token or a disabled
+//! workflow. The status cannot distinguish them; the fate of the neighbouring messages can. A
+//! rejected message stays pending until it is rejected [`MAX_STRIKES`] times directly after the
+//! service accepted another message.
+
+use super::limits::{FIRST_PAUSE, LONGEST_PAUSE};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use threat::ThreatId;
+
+/// One strike is no evidence: the first message of every outage follows an accepted one.
+const MAX_STRIKES: u8 = 2;
+
+/// Failed retries in a row after which a round stops retrying: the channel is still broken.
+const MAX_FAILED_RETRIES: usize = 3;
+
+/// What to do with a message that was just rejected.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Decision {
+    /// Keep it pending. This was its first rejection.
+    Hold,
+    /// Keep it pending. It was rejected before.
+    HoldAgain,
+    /// Drop it: the service accepts other messages.
+    Drop,
+}
+
+#[derive(Clone, Copy, Debug, Default)]
+struct Held {
+    strikes: u8,
+    /// The sequence number of its last rejection.
+    turn: u64,
+}
+
+/// The rejected messages of one channel, by finding. There is at most one entry per finding.
+#[derive(Debug, Default)]
+pub struct Rejections {
+    held: BTreeMap<ThreatId, Held>,
+    turns: u64,
+    /// Whether the service accepted the latest message.
+    is_accepting: bool,
+    failed_retries: usize,
+    /// Whether the current round had a rejection.
+    has_rejection: bool,
+    retry_at: Duration,
+    pause: Duration,
+    reason: Option<String>,
+}
+
+impl Rejections {
+    /// Returns a sort key that puts new messages first, then the least recently rejected ones.
+    pub fn turn(&self, id: ThreatId) -> u64 {
+        self.held.get(&id).map_or(0, |held| held.turn)
+    }
+
+    /// Returns whether a message was rejected and is still pending.
+    pub fn is_held(&self, id: ThreatId) -> bool {
+        self.held.contains_key(&id)
+    }
+
+    /// Returns whether held messages should be sent again now.
+    pub fn is_due(&self, now: Duration) -> bool {
+        !self.held.is_empty() && now >= self.retry_at && self.failed_retries < MAX_FAILED_RETRIES
+    }
+
+    /// Returns the service's reason for the latest rejection, while a message is held.
+    pub fn reason(&self) -> Option<&str> {
+        self.reason.as_deref().filter(|_| !self.held.is_empty())
+    }
+
+    /// Makes held messages due at once.
+    pub const fn retry_now(&mut self) {
+        self.retry_at = Duration::ZERO;
+    }
+
+    /// Records that the service accepted messages.
+    pub fn accept(&mut self, ids: impl IntoIterator<Item = ThreatId>) {
+        for id in ids {
+            self.held.remove(&id);
+        }
+        (self.is_accepting, self.failed_retries, self.pause) = (true, 0, Duration::ZERO);
+        self.retry_now();
+    }
+
+    /// Records that the service rejected a message that was sent alone.
+    pub fn reject(&mut self, id: ThreatId, reason: &str) -> Decision {
+        let was_held = self.is_held(id);
+        self.failed_retries += usize::from(was_held);
+        self.turns += 1;
+        self.has_rejection = true;
+        let held = self.held.entry(id).or_default();
+        held.turn = self.turns;
+        held.strikes += u8::from(std::mem::take(&mut self.is_accepting));
+        if held.strikes >= MAX_STRIKES {
+            self.held.remove(&id);
+            return Decision::Drop;
+        }
+        self.reason = Some(reason.to_owned());
+        if was_held { Decision::HoldAgain } else { Decision::Hold }
+    }
+
+    /// Ends a round that left `pending` rejected messages, and schedules their next retry.
+    pub fn end_round(&mut self, pending: usize, now: Duration) {
+        self.failed_retries = 0;
+        if pending == 0 {
+            // The remaining entries are of findings that need no message any more.
+            self.held.clear();
+        }
+        if std::mem::take(&mut self.has_rejection) && !self.is_accepting {
+            self.pause = (self.pause * 2).clamp(FIRST_PAUSE, LONGEST_PAUSE);
+            self.retry_at = now + self.pause;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const A: ThreatId = ThreatId(1);
+    const B: ThreatId = ThreatId(2);
+
+    #[test]
+    fn outage_of_any_length_drops_nothing() {
+        let (mut rejections, mut now) = (Rejections::default(), Duration::ZERO);
+        rejections.accept([ThreatId(9)]);
+        for _ in 0..1_000 {
+            assert_ne!(rejections.reject(A, "expired"), Decision::Drop);
+            assert_ne!(rejections.reject(B, "expired"), Decision::Drop);
+            rejections.end_round(2, now);
+            assert!(!rejections.is_due(now));
+            now += LONGEST_PAUSE;
+            assert!(rejections.is_due(now));
+        }
+        assert_eq!(rejections.reason(), Some("expired"));
+    }
+
+    #[test]
+    fn second_outage_during_the_backlog_drops_nothing() {
+        let mut rejections = Rejections::default();
+        rejections.reject(A, "expired");
+        rejections.reject(B, "expired");
+        rejections.accept([A]);
+        assert_eq!(rejections.reject(B, "expired"), Decision::HoldAgain);
+    }
+
+    #[test]
+    fn message_rejected_twice_after_accepted_ones_is_dropped() {
+        let mut rejections = Rejections::default();
+        rejections.accept([ThreatId(9)]);
+        assert_eq!(rejections.reject(A, "malformed"), Decision::Hold);
+        rejections.accept([B]);
+        assert_eq!(rejections.reject(A, "malformed"), Decision::Drop);
+        assert_eq!(rejections.reason(), None);
+    }
+}

@@ -1,0 +1,261 @@
+//! Notifications survive rejections that can be repaired, and failures are visible.
+
+use crate::api::ask;
+use crate::cluster::{Up, ports, run, text, until};
+use crate::limits::{key, lost, metrics, value, warnings};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use serde_json::{Value, json};
+use std::io::{self, BufRead as _, BufReader, Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
+use std::path::Path;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Arc, Mutex};
+use tempfile::TempDir;
+
+/// A mock service on loopback that can be broken and repaired.
+#[derive(Clone, Default)]
+struct Service {
+    address: String,
+    broken: Arc<AtomicBool>,
+    accepted: Arc<Mutex<Vec<String>>>,
+}
+
+impl Service {
+    fn start(serve: impl Fn(&Self, &TcpStream) -> io::Result<()> + Send + 'static) -> Self {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let service =
+            Self { address: listener.local_addr().unwrap().to_string(), ..Self::default() };
+        let shared = service.clone();
+        std::thread::spawn(move || {
+            for socket in listener.incoming().flatten() {
+                // The client may disconnect at any time.
+                let _ = serve(&shared, &socket);
+            }
+        });
+        service
+    }
+
+    /// Starts an HTTP service. `respond` gets the head and the body of each request.
+    fn http(respond: fn(&Self, &str, &str) -> (u16, String)) -> Self {
+        Self::start(move |service, mut socket| {
+            let (mut reader, mut head) = (BufReader::new(socket), String::new());
+            while reader.read_line(&mut head)? > 2 {}
+            let length =
+                head.lines().find_map(|l| l.strip_prefix("content-length: ")?.parse().ok());
+            let mut body = String::new();
+            reader.take(length.unwrap_or(0)).read_to_string(&mut body)?;
+            let (status, body) = respond(service, &head, &body);
+            let head = format!("HTTP/1.1 {status} X\r\nConnection: close");
+            write!(socket, "{head}\r\nContent-Length: {}\r\n\r\n{body}", body.len())
+        })
+    }
+
+    fn is_broken(&self) -> bool {
+        self.broken.load(Ordering::SeqCst)
+    }
+
+    fn set_broken(&self, broken: bool) {
+        self.broken.store(broken, Ordering::SeqCst);
+    }
+
+    fn accept(&self, message: &str) {
+        self.accepted.lock().unwrap().push(message.to_owned());
+    }
+
+    fn count(&self, host: &str) -> usize {
+        self.accepted.lock().unwrap().iter().filter(|message| message.contains(host)).count()
+    }
+
+    fn wait_for(&self, host: &str) {
+        until(&format!("{host} is delivered"), || (self.count(host) > 0).then_some(()));
+    }
+}
+
+/// Echoes the request line, which holds the secret path, and rejects one host permanently.
+fn webhook(service: &Service, head: &str, body: &str) -> (u16, String) {
+    if service.is_broken() {
+        return (400, format!("WorkflowTriggerIsNotEnabled\x1b\n{}", head.lines().next().unwrap()));
+    }
+    if body.contains("poison.example") {
+        return (400, "cannot parse this one".into());
+    }
+    service.accept(body);
+    (200, String::new())
+}
+
+fn elastic(service: &Service, _: &str, body: &str) -> (u16, String) {
+    let item = |document: &str| {
+        if service.is_broken() {
+            let error = json!({ "type": "index_closed_exception", "reason": "closed" });
+            return json!({ "create": { "status": 400, "error": error } });
+        }
+        service.accept(document);
+        json!({ "create": { "status": 201 } })
+    };
+    let items: Value = body.lines().skip(1).step_by(2).map(item).collect();
+    (200, json!({ "items": items }).to_string())
+}
+
+/// While broken, treats everybody without the new token as anonymous, as Jira Cloud does.
+fn jira(service: &Service, head: &str, body: &str) -> (u16, String) {
+    let has_new_token = head.contains(&STANDARD.encode("ann@a.example:new-token"));
+    let is_anonymous = service.is_broken() && !has_new_token;
+    if head.starts_with("GET /rest/api/3/myself ") {
+        return if is_anonymous {
+            (401, "must be authenticated".into())
+        } else {
+            (200, "{}".into())
+        };
+    }
+    if head.contains("/search/jql ") {
+        return (200, r#"{"issues": []}"#.into());
+    }
+    if is_anonymous {
+        return (400, r#"{"errors": {"project": "valid project is required"}}"#.into());
+    }
+    service.accept(body);
+    (201, "{}".into())
+}
+
+fn smtp(service: &Service, mut socket: &TcpStream) -> io::Result<()> {
+    let mut lines = BufReader::new(socket).lines().map_while(Result::ok);
+    socket.write_all(b"220 here\r\n")?;
+    while let Some(line) = lines.next() {
+        let reply = match line.get(..4) {
+            Some("RCPT") if service.is_broken() => "554 5.7.1 Relay access denied",
+            Some("RCPT") if line.contains("gone@") => "550 5.1.1 no such user",
+            Some("DATA") => {
+                socket.write_all(b"354 continue\r\n")?;
+                service.accept(&lines.by_ref().take_while(|line| line != ".").collect::<String>());
+                "250 queued"
+            }
+            _ => "250 ok",
+        };
+        write!(socket, "{reply}\r\n")?;
+    }
+    Ok(())
+}
+
+/// Three nodes, and an API key for them.
+struct Cluster {
+    _up: Up,
+    folder: TempDir,
+    port: u16,
+    auth: String,
+}
+
+impl Cluster {
+    fn start() -> Self {
+        let (folder, port) = (tempfile::tempdir().unwrap(), ports(15));
+        let up = Up::start(folder.path(), port, &[]);
+        Self { _up: up, auth: key(folder.path(), "admin"), folder, port }
+    }
+
+    fn at(&self) -> &Path {
+        self.folder.path()
+    }
+
+    /// Runs `notify` with arguments that are separated by spaces, and returns all of its output.
+    fn notify(&self, arguments: &str) -> String {
+        let arguments: Vec<&str> = ["notify"].into_iter().chain(arguments.split(' ')).collect();
+        let output = run(self.at(), &arguments);
+        text(&output.stdout) + &text(&output.stderr)
+    }
+
+    fn add(&self, arguments: &str) {
+        let output = self.notify(&format!("add {arguments} --internal"));
+        assert!(output.contains("notify test"), "{output}");
+    }
+
+    /// Causes a finding about a host.
+    fn attack(&self, host: &str) {
+        let cleared = json!({
+            "EventTime": "2026-12-22T05:00:00Z", "Hostname": host, "EventID": 1102,
+            "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
+        });
+        until("the log is accepted", || {
+            ask(self.port, "POST /api/v1/logs", &self.auth, &cleared).filter(|r| r.0 == 200)
+        });
+    }
+
+    /// Returns the sum of a value over the metrics of all nodes.
+    fn sum(&self, read: impl Fn(&str) -> Option<f64>) -> f64 {
+        (self.port..self.port + 3).filter_map(|node| read(&metrics(node, &self.auth))).sum()
+    }
+
+    fn failing(&self, channel: &str) -> f64 {
+        let series = format!("watchfire_notification_channel_failing{{channel=\"{channel}\"}}");
+        self.sum(|metrics| value(metrics, &series))
+    }
+}
+
+#[test]
+fn repairable_rejections_are_shown_and_retried() {
+    let cluster = Cluster::start();
+    let services = [webhook, elastic, jira].map(Service::http);
+    let [hook, index, tickets] = &services;
+    let mail = &Service::start(smtp);
+    let all = [hook, index, tickets, mail];
+    let add_jira = |token: &str| {
+        let account = format!("--project SOC --user ann@a.example --token {token}");
+        cluster.add(&format!("tickets jira http://{} {account}", tickets.address));
+    };
+    cluster.add(&format!("hook webhook http://{}/path-secret", hook.address));
+    cluster.add(&format!("index elastic http://{} --key key-secret", index.address));
+    add_jira("old-token");
+    let server = format!("--from w@a.example --server {} --tcp", mail.address);
+    cluster.add(&format!("mail mail ann@a.example gone@a.example {server}"));
+    cluster.attack("first.example");
+    all.iter().for_each(|service| service.wait_for("first.example"));
+
+    all.iter().for_each(|service| service.set_broken(true));
+    cluster.attack("second.example");
+    let reasons = [
+        "HTTP 400: WorkflowTriggerIsNotEnabled POST [redacted]",
+        "index_closed_exception: closed",
+        "the API token is invalid or expired",
+        "SMTP 554: 5.7.1 Relay access denied",
+    ];
+    let has_reasons = |shown: &str| reasons.iter().all(|reason| shown.contains(reason));
+    until("the list has all reasons", || has_reasons(&cluster.notify("list")).then_some(()));
+    let api = ask(cluster.port, "GET /api/v1/notify/targets", &cluster.auth, &Value::Null);
+    for shown in [warnings(cluster.at()), cluster.notify("log"), api.unwrap().2.to_string()] {
+        assert!(has_reasons(&shown) && !shown.contains("-secret"), "{shown}");
+    }
+    assert!(cluster.notify("test hook").contains(reasons[0]));
+    assert_eq!(cluster.failing("hook"), 1.0);
+    assert_eq!(cluster.sum(|m| value(m, "watchfire_notifications_pending{channel=\"hook\"}")), 1.0);
+
+    [hook, index, mail].iter().for_each(|service| service.set_broken(false));
+    add_jira("new-token");
+    all.iter().for_each(|service| service.wait_for("second.example"));
+    until("no channel fails", || (!warnings(cluster.at()).contains("is failing")).then_some(()));
+    assert_eq!(all.map(|service| service.count("second.example")), [1; 4]);
+    assert_eq!(cluster.sum(|metrics| lost(metrics, "notification_rejected")), 0.0);
+    assert_eq!(cluster.sum(|metrics| lost(metrics, "mail_recipient_rejected")), 2.0);
+    assert!(cluster.notify("log mail").contains("not delivered to gone@a.example"));
+}
+
+#[test]
+fn faulty_message_is_dropped_visibly_without_blocking_others() {
+    let (cluster, hook) = (Cluster::start(), Service::http(webhook));
+    cluster.add(&format!("hook webhook http://{}/path-secret", hook.address));
+    cluster.attack("first.example");
+    hook.wait_for("first.example");
+    cluster.attack("poison.example");
+    until("it is rejected", || (cluster.failing("hook") == 1.0).then_some(()));
+    cluster.attack("second.example");
+    hook.wait_for("second.example");
+    until("it is dropped", || (cluster.failing("hook") == 0.0).then_some(()));
+    let log = cluster.notify("log");
+    let dropped = log.lines().find(|line| line.contains("REFUSED")).unwrap();
+    assert!(dropped.contains("poison.example (HTTP 400: cannot parse this one)"), "{log}");
+    assert!(warnings(cluster.at()).contains("(notification_rejected)"));
+    assert_eq!(cluster.sum(|metrics| lost(metrics, "notification_rejected")), 1.0);
+    for (outcome, count) in [("sent", 2.0), ("refused", 1.0)] {
+        let series =
+            format!("watchfire_notifications_total{{channel=\"hook\",outcome=\"{outcome}\"}}");
+        assert_eq!(cluster.sum(|metrics| value(metrics, &series)), count, "{outcome}");
+    }
+}
