@@ -143,7 +143,26 @@ impl Account {
         self.risk * (-passed / RISK_HALF_LIFE).exp2() as f32
     }
 
-    /// Looks at an event of this account, and moves the state unless it is late.
+    /// Returns when the account's windows began.
+    pub(super) fn started_at(&self) -> Option<Timestamp> {
+        self.failures.started_at()
+    }
+
+    /// Counts an event in the account's windows and reports them.
+    pub(super) fn count(&mut self, event: &Event, auth: &Authentication, w: &mut WindowValues) {
+        self.failures.turn(event.time, TEN_MINUTES);
+        self.hosts.turn(event.time, HOUR);
+        if auth.outcome == Outcome::Failure {
+            self.failures.now = self.failures.now.saturating_add(auth.attempts.max(1));
+        }
+        if let Some(host) = event.dst.as_ref().filter(|_| auth.outcome == Outcome::Success) {
+            self.hosts.now.add(host.host.hash64());
+        }
+        w.set(W::AuthFailuresUser10m, self.failures.total());
+        w.set(W::AuthHostsUser1h, self.hosts.estimate());
+    }
+
+    /// Compares an event with the account's profile, and trains the profile unless it is late.
     pub fn observe(
         &mut self,
         event: &Event,
@@ -159,18 +178,9 @@ impl Account {
         if self.logons == 0 {
             self.first = event.time;
         }
-        if !late {
-            self.failures.turn(event.time, TEN_MINUTES);
-            self.hosts.turn(event.time, HOUR);
-            if auth.outcome == Outcome::Failure {
-                self.failures.now = self.failures.now.saturating_add(auth.attempts.max(1));
-            }
-            if success {
-                self.success(event, auth, site, window);
-            }
+        if success && !late {
+            self.success(event, auth, site, window);
         }
-        window.set(W::AuthFailuresUser10m, self.failures.total());
-        window.set(W::AuthHostsUser1h, self.hosts.estimate());
     }
 
     /// A success: what it tells where it begins a session, and that the account was here.
@@ -181,9 +191,6 @@ impl Account {
         site: &mut Novelty,
         window: &mut WindowValues,
     ) {
-        if let Some(host) = &event.dst {
-            self.hosts.now.add(host.host.hash64());
-        }
         if auth.activity == AuthActivity::Logon {
             let told = self.told(event, site, window);
             self.risk = (self.risk(event.time) + told).max(0.0);

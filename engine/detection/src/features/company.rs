@@ -8,6 +8,7 @@
 
 use super::sketch::{Distinct, Halves};
 use super::source_state::{HOUR, TEN_MINUTES};
+use super::timelines::{PROFILE_SKEW, Timelines};
 use serde::{Deserialize, Serialize};
 use threat::event::{Flow, Protocol};
 use threat::{Endpoint, Timestamp};
@@ -148,6 +149,9 @@ pub(super) struct Site {
 }
 
 impl Site {
+    pub(super) const TIMELINES: Timelines<Self> =
+        Timelines { time: |site| site.hosts.started_at(), skew: PROFILE_SKEW };
+
     pub(super) fn add(&mut self, host: u64, time: Timestamp) {
         self.hosts.turn(time, HALF_DAY);
         self.hosts.now.add(host);
@@ -172,6 +176,9 @@ pub(super) struct Following {
 }
 
 impl Following {
+    pub(super) const TIMELINES: Timelines<Self> =
+        Timelines { time: |following| following.hosts.started_at(), skew: PROFILE_SKEW };
+
     pub(super) fn add(&mut self, host: u64, time: Timestamp) {
         self.hosts.turn(time, HALF_DAY);
         self.hosts.now.add(host);
@@ -277,6 +284,13 @@ pub(super) struct Standing {
 }
 
 impl Standing {
+    pub(super) const TIMELINES: Timelines<Self> = Timelines {
+        time: |it| {
+            it.reached.started_at().max(it.served.started_at()).max(it.programs.started_at())
+        },
+        skew: PROFILE_SKEW,
+    };
+
     /// A host used it.
     pub(super) fn serve(&mut self, client: u64, inside: bool, to: &Endpoint, time: Timestamp) {
         let service =

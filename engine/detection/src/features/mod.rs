@@ -25,6 +25,8 @@ mod order_tests;
 mod packed;
 mod processes;
 mod source_windows;
+pub(crate) mod timelines;
 
 pub use featurizer::{FeatureBatch, Featurizer, Limits};
 pub use surroundings::{Around, Surroundings};
+pub use table::TableLosses;

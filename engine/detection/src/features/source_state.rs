@@ -19,6 +19,9 @@ pub const MINUTE: f64 = 60.0;
 /// usual.
 const BASELINE_HOURS: f32 = 40.0;
 
+/// Hours by which the current hour may be ahead of an event: longer than connections last.
+const MAX_HOURS_AHEAD: i64 = 7 * 24;
+
 /// Sums by the hour: this hour's, and the mean of the hours before.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Hourly {
@@ -31,8 +34,11 @@ pub struct Hourly {
 impl Hourly {
     /// Adds to this hour. A later hour closes the one before into the baseline.
     pub fn add(&mut self, hour: i64, amount: f32) {
-        if self.hours == 0.0 && self.sum == 0.0 {
-            self.hour = hour;
+        // An hour that far ahead came from a wrong date and would never close.
+        if (self.hours == 0.0 && self.sum == 0.0)
+            || self.hour.saturating_sub(hour) > MAX_HOURS_AHEAD
+        {
+            (self.hour, self.sum) = (hour, 0.0);
         }
         if hour > self.hour {
             self.close();

@@ -13,36 +13,34 @@ use threat::event::{Dns, Flow};
 /// Ports on which machines are administered from afar.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
 
-/// Moves the windows that flows fill, unless the event is late, and tells them.
-pub fn flow(s: &mut Source, event: &Event, flow: &Flow, moves: bool, w: &mut WindowValues) {
+/// Moves the windows that flows fill and reports them.
+pub fn flow(s: &mut Source, event: &Event, flow: &Flow, w: &mut WindowValues) {
     let time = event.time;
-    if moves {
-        s.flows.turn(time, MINUTE);
-        s.failed.turn(time, MINUTE);
-        s.hosts.turn(time, MINUTE);
-        s.ports.turn(time, MINUTE);
-        s.hosts_long.turn(time, TEN_MINUTES);
-        s.failed_long.turn(time, TEN_MINUTES);
-        s.admin.turn(time, HOUR);
-        s.flows.now = s.flows.now.saturating_add(1);
-        if flow.state.failed() {
-            s.failed.now = s.failed.now.saturating_add(1);
-            s.failed_long.now = s.failed_long.now.saturating_add(1);
-        }
-        if let Some(dst) = &event.dst {
-            let host = dst.host.hash64();
-            s.hosts.now.add(host);
-            s.hosts_long.now.add(host);
-            s.ports.now.add(host ^ mix64(u64::from(dst.port.unwrap_or(0))));
-            let inside = dst.host.is_internal();
-            let from_inside = event.src.as_ref().is_some_and(|e| e.host.is_internal());
-            let hour = time.hour();
-            if !inside {
-                s.compact.bytes_out.add(hour, flow.sent().unwrap_or(0) as f32);
-            } else if from_inside && dst.port.is_some_and(|p| ADMIN_PORTS.contains(&p)) {
-                let new = s.admin.now.add(host);
-                s.compact.admin_hosts.add(hour, f32::from(u8::from(new)));
-            }
+    s.flows.turn(time, MINUTE);
+    s.failed.turn(time, MINUTE);
+    s.hosts.turn(time, MINUTE);
+    s.ports.turn(time, MINUTE);
+    s.hosts_long.turn(time, TEN_MINUTES);
+    s.failed_long.turn(time, TEN_MINUTES);
+    s.admin.turn(time, HOUR);
+    s.flows.now = s.flows.now.saturating_add(1);
+    if flow.state.failed() {
+        s.failed.now = s.failed.now.saturating_add(1);
+        s.failed_long.now = s.failed_long.now.saturating_add(1);
+    }
+    if let Some(dst) = &event.dst {
+        let host = dst.host.hash64();
+        s.hosts.now.add(host);
+        s.hosts_long.now.add(host);
+        s.ports.now.add(host ^ mix64(u64::from(dst.port.unwrap_or(0))));
+        let inside = dst.host.is_internal();
+        let from_inside = event.src.as_ref().is_some_and(|e| e.host.is_internal());
+        let hour = time.hour();
+        if !inside {
+            s.compact.bytes_out.add(hour, flow.sent().unwrap_or(0) as f32);
+        } else if from_inside && dst.port.is_some_and(|p| ADMIN_PORTS.contains(&p)) {
+            let new = s.admin.now.add(host);
+            s.compact.admin_hosts.add(hour, f32::from(u8::from(new)));
         }
     }
     let flows = s.flows.total();
@@ -59,18 +57,16 @@ pub fn flow(s: &mut Source, event: &Event, flow: &Flow, moves: bool, w: &mut Win
     w.set(W::AdminBaseline, s.compact.admin_hosts.baseline());
 }
 
-/// Moves the windows that DNS queries fill, unless the event is late, and tells them.
-pub fn dns(s: &mut Source, event: &Event, dns: &Dns, moves: bool, w: &mut WindowValues) {
-    if moves {
-        s.queries.turn(event.time, TEN_MINUTES);
-        s.nxdomain.turn(event.time, TEN_MINUTES);
-        s.domains_nx.turn(event.time, TEN_MINUTES);
-        s.queries.now = s.queries.now.saturating_add(1);
-        if dns.rcode.as_deref() == Some("NXDOMAIN") {
-            s.nxdomain.now = s.nxdomain.now.saturating_add(1);
-            let domain = rows::registered_domain(dns.query.as_deref().unwrap_or_default());
-            s.domains_nx.now.add(hash_bytes(domain.as_bytes()));
-        }
+/// Moves the windows that DNS queries fill and reports them.
+pub fn dns(s: &mut Source, event: &Event, dns: &Dns, w: &mut WindowValues) {
+    s.queries.turn(event.time, TEN_MINUTES);
+    s.nxdomain.turn(event.time, TEN_MINUTES);
+    s.domains_nx.turn(event.time, TEN_MINUTES);
+    s.queries.now = s.queries.now.saturating_add(1);
+    if dns.rcode.as_deref() == Some("NXDOMAIN") {
+        s.nxdomain.now = s.nxdomain.now.saturating_add(1);
+        let domain = rows::registered_domain(dns.query.as_deref().unwrap_or_default());
+        s.domains_nx.now.add(hash_bytes(domain.as_bytes()));
     }
     w.set(W::DnsQueries10m, s.queries.total());
     w.set(W::DnsNxdomain10m, s.nxdomain.total());

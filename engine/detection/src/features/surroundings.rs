@@ -2,9 +2,10 @@
 //! sources. Kept once per node, updated before events are dealt out to shards, so that its values
 //! do not depend on the number of shards.
 //!
-//! Also decides which events are late: those move no window anywhere.
+//! Also decides which events are late.
 
 mod carried;
+mod lateness;
 mod logons;
 
 use super::account::{Account, Novelty};
@@ -15,17 +16,17 @@ use super::rows;
 use super::sketch::{Distinct, Halves};
 use super::source_state::TEN_MINUTES;
 use super::state::group;
-use super::table::StateTable;
+use super::table::{StateTable, Table, TableLosses};
+use super::timelines::{TIMELINES, Timelines, WINDOW_SKEW};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
 use crate::tally::RiskLevel;
+use lateness::Lateness;
 pub(super) use logons::{LogonSource, Witnesses};
 use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
 use threat::entity::hash_bytes;
 use threat::entropy::mix64;
 use threat::event::{Authentication, Dns, Flow, Outcome, Process};
-use threat::limits::LATE_SECONDS;
-use threat::{Body, Event, EventBatch, SourceId, Timestamp};
+use threat::{Body, Event, EventBatch, SourceId};
 
 /// Destinations, accounts and sources of logons remembered: what a large site has in an hour; at
 /// about 250 bytes each, 50 MB together.
@@ -34,8 +35,14 @@ const REMEMBERED: usize = 65_536;
 /// The key of all hosts that start programs, among what hosts follow; any number.
 const ANY_PROGRAM: u64 = 0x70_726f_6772_616d;
 
-/// After so many late events in a row the source's clock was set back, or another capture began.
-const LATE_IN_A_ROW: u32 = 64;
+/// The key of the site, which has an entry for each timeline.
+const SITE: u64 = 0;
+
+const DESTINATIONS: Timelines<Destination> =
+    Timelines { time: |it| it.sources.started_at(), skew: WINDOW_SKEW };
+const ACCOUNTS: Timelines<Account> = Timelines { time: Account::started_at, skew: WINDOW_SKEW };
+const LOGON_SOURCES: Timelines<LogonSource> =
+    Timelines { time: |it| it.failures.started_at(), skew: WINDOW_SKEW };
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(super) struct Destination {
@@ -44,19 +51,13 @@ pub(super) struct Destination {
     failed_logons: Halves<Distinct<4>>,
 }
 
-#[derive(Clone, Copy, Default)]
-struct Watermark {
-    /// The latest start.
-    newest: Timestamp,
-    late_run: u32,
-    late: u64,
-}
-
 /// An event's part of the surroundings.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Around {
-    /// Moves no window: over for a minute when the newest event of its source began.
+    /// It was over for a minute when the newest event of its sending host began.
     pub late: bool,
+    /// The tenant that the state created by this event is charged to.
+    pub tenant: u8,
     /// `dst.*` and `auth.*` fields, and those that compare; the others are 0.
     pub window: WindowValues,
 }
@@ -74,14 +75,14 @@ pub struct Surroundings {
     logon_sources: StateTable<LogonSource>,
     /// Of their failures.
     witnesses: StateTable<Witnesses>,
-    site: Site,
-    /// Groups of the entities that changed it since it was taken last.
-    site_groups: u64,
+    sites: StateTable<Site>,
     /// By domain, and by host outside.
     followings: StateTable<Following>,
     /// By host inside.
     standings: StateTable<Standing>,
-    watermarks: BTreeMap<SourceId, Watermark>,
+    lateness: Lateness,
+    /// The tenant that the tables charge new entries to.
+    tenant: u8,
 }
 
 impl Default for Surroundings {
@@ -94,13 +95,21 @@ impl Default for Surroundings {
             novelty_groups: 0,
             logon_sources: StateTable::new(REMEMBERED),
             witnesses: StateTable::new(REMEMBERED),
-            site: Site::default(),
-            site_groups: 0,
+            sites: StateTable::new(TIMELINES),
             followings: StateTable::new(REMEMBERED),
             standings: StateTable::new(REMEMBERED),
-            watermarks: BTreeMap::new(),
+            lateness: Lateness::default(),
+            tenant: 0,
         }
     }
+}
+
+/// Returns the tenant of an event: a hash of its source, its class, and whether it comes from
+/// inside. Forged external addresses then compete with each other, not with the site's hosts.
+fn tenant(source: SourceId, event: &Event) -> u8 {
+    let inside = event.src.as_ref().is_none_or(|src| src.host.is_internal());
+    let log = mix64(u64::from(source.0)).wrapping_add(event.class() as u64);
+    (log << 1) as u8 | u8::from(inside)
 }
 
 impl Surroundings {
@@ -110,23 +119,61 @@ impl Surroundings {
     }
 
     fn event(&mut self, source: SourceId, event: &Event) -> Around {
-        let late = self.is_late(source, event);
+        let (late, tenant) = (self.lateness.is_late(source, event), tenant(source, event));
+        if std::mem::replace(&mut self.tenant, tenant) != tenant {
+            self.tables().into_iter().for_each(|table| table.set_tenant(tenant));
+        }
         let mut window = WindowValues::default();
         let by = group(event.entity_id());
-        self.destination(event, by, late, &mut window);
+        self.destination(event, by, &mut window);
         if let Body::Authentication(auth) = &event.body {
             self.account(event, auth, by, late, &mut window);
-            self.logon_source(source, event, auth, by, late, &mut window);
+            self.logon_source(source, event, auth, by, &mut window);
         }
-        self.company(event, by, late, &mut window);
-        if let Some(process) = event.process().filter(|_| !late) {
+        self.company(event, by, &mut window);
+        if let Some(process) = event.process() {
             self.program(event, &process, by, &mut window);
         }
-        Around { late, window }
+        Around { late, tenant, window }
+    }
+
+    fn tables(&mut self) -> [&mut dyn Table; 7] {
+        [
+            &mut self.destinations,
+            &mut self.accounts,
+            &mut self.habits,
+            &mut self.logon_sources,
+            &mut self.witnesses,
+            &mut self.followings,
+            &mut self.standings,
+        ]
+    }
+
+    /// Returns the state that the node-wide tables have discarded since the last call.
+    pub fn take_losses(&mut self) -> TableLosses {
+        self.tables().into_iter().map(Table::take_losses).sum()
+    }
+
+    fn standing(&mut self, host: u64, by: u64, event: &Event) -> &mut Standing {
+        Standing::TIMELINES.touch(&mut self.standings, (host, by), event)
+    }
+
+    fn following(&mut self, key: u64, by: u64, event: &Event) -> &mut Following {
+        Following::TIMELINES.touch(&mut self.followings, (key, by), event)
+    }
+
+    /// Returns the site at the time of `event`, after adding `host` to it.
+    fn site(&mut self, host: Option<u64>, by: u64, event: &Event) -> Site {
+        let Some(host) = host else {
+            return Site::TIMELINES.get(&mut self.sites, SITE, event).copied().unwrap_or_default();
+        };
+        let site = Site::TIMELINES.touch(&mut self.sites, (SITE, by), event);
+        site.add(host, event.time);
+        *site
     }
 
     /// What a host inside does, beside what it and the others usually do.
-    fn company(&mut self, event: &Event, by: u64, late: bool, window: &mut WindowValues) {
+    fn company(&mut self, event: &Event, by: u64, window: &mut WindowValues) {
         let (Some(src), Some(dst)) = (&event.src, &event.dst) else { return };
         let from = src.host.hash64();
         // Some sites have public addresses inside, which their sensor tells of connections.
@@ -135,21 +182,21 @@ impl Surroundings {
             _ => src.host.is_internal() || self.standings.holds(from),
         };
         match &event.body {
-            Body::Flow(flow) if !late => {
+            Body::Flow(flow) => {
                 let inside = dst.host.is_internal() || flow.local_resp == Some(true);
                 // A port that is closed serves nobody.
                 if inside && !flow.state.failed() && flow.received().unwrap_or(0) > 0 {
-                    let server = self.standings.touch_by(dst.host.hash64(), by);
-                    server.serve(from, ours, dst, event.time);
+                    self.standing(dst.host.hash64(), by, event).serve(from, ours, dst, event.time);
                 }
                 if ours {
                     self.flow(event, flow, (from, inside), by, window);
                 }
             }
-            Body::Dns(dns) if ours && !late => self.question(event, dns, from, by, window),
+            Body::Dns(dns) if ours => self.question(event, dns, from, by, window),
             _ => {}
         }
-        let Some(standing) = self.standings.get(from).filter(|_| ours) else { return };
+        let standing = Standing::TIMELINES.get(&mut self.standings, from, event);
+        let Some(standing) = standing.filter(|_| ours) else { return };
         window.set(W::SrcRole, f32::from(standing.role() as u8));
         window.set(W::SrcUsualFailures, f32::from(u8::from(standing.fails_as_usual())));
     }
@@ -157,12 +204,12 @@ impl Surroundings {
     /// A program that a host started, beside what it and the others start.
     fn program(&mut self, event: &Event, process: &Process, by: u64, window: &mut WindowValues) {
         let (host, program) = (event.entity_id().0, processes::program(process));
-        let new = self.standings.touch_by(host, by).start(program, event.time);
+        let new = self.standing(host, by, event).start(program, event.time);
         window.set(W::ProcessNewOnHost, f32::from(u8::from(new)));
-        let all = self.followings.touch_by(ANY_PROGRAM, by);
+        let all = self.following(ANY_PROGRAM, by, event);
         all.add(host, event.time);
         let all = all.followers();
-        let following = self.followings.touch_by(mix64(program ^ ANY_PROGRAM), by);
+        let following = self.following(mix64(program ^ ANY_PROGRAM), by, event);
         following.add(host, event.time);
         window.set(W::ProcessFollowers, following.share_of(all));
     }
@@ -178,17 +225,13 @@ impl Surroundings {
     ) {
         let Some(dst) = &event.dst else { return };
         let to = dst.host.hash64();
-        if flow.received().unwrap_or(0) > 0 {
-            self.site.add(from, event.time);
-            self.site_groups |= by;
-        }
+        let site = self.site((flow.received().unwrap_or(0) > 0).then_some(from), by, event);
         if !inside {
-            let following = self.followings.touch_by(to, by);
+            let following = self.following(to, by, event);
             following.add(from, event.time);
-            window.set(W::DstFollowers, following.share(&self.site));
+            window.set(W::DstFollowers, following.share(&site));
         }
-        let standing = self.standings.touch_by(from, by);
-        standing.reach(to, inside, flow, event.time, &self.site);
+        self.standing(from, by, event).reach(to, inside, flow, event.time, &site);
     }
 
     /// A question for a name from inside.
@@ -201,61 +244,42 @@ impl Surroundings {
         window: &mut WindowValues,
     ) {
         let Some(query) = &dns.query else { return };
-        let key = mix64(hash_bytes(rows::zone(query).as_bytes()));
-        let following = self.followings.touch_by(key, by);
+        let site = self.site(Some(from), by, event);
+        let following = self.following(mix64(hash_bytes(rows::zone(query).as_bytes())), by, event);
         window.set(W::DnsRelayed, f32::from(u8::from(following.relays(from, event.time))));
         following.add(from, event.time);
         if let Some(server) = &event.dst {
             following.ask(server.host.hash64(), event.time);
         }
-        self.site.add(from, event.time);
-        self.site_groups |= by;
-        window.set(W::DnsFollowers, following.share(&self.site));
+        window.set(W::DnsFollowers, following.share(&site));
     }
 
     /// Another source bears this id from now on.
     pub fn forget(&mut self, source: SourceId) {
-        self.watermarks.remove(&source);
+        self.lateness.forget(source);
     }
 
     /// Events of a source that were late.
     pub fn late(&self, source: SourceId) -> u64 {
-        self.watermarks.get(&source).map_or(0, |mark| mark.late)
+        self.lateness.count(source)
     }
 
-    /// A log has its connections in the order of their starts or, as Zeek writes them, of their
-    /// ends. In either none was over before another began that comes earlier, however long it was.
-    fn is_late(&mut self, source: SourceId, event: &Event) -> bool {
-        let mark = self.watermarks.entry(source).or_default();
-        if mark.newest.since(event.over()) > LATE_SECONDS && mark.late_run < LATE_IN_A_ROW {
-            mark.late_run += 1;
-            mark.late += 1;
-            return true;
-        }
-        let goes_on = mark.late_run < LATE_IN_A_ROW;
-        mark.newest = if goes_on { mark.newest.max(event.time) } else { event.time };
-        mark.late_run = 0;
-        false
-    }
-
-    fn destination(&mut self, event: &Event, by: u64, late: bool, window: &mut WindowValues) {
+    fn destination(&mut self, event: &Event, by: u64, window: &mut WindowValues) {
         let (Some(dst), Some(src)) = (&event.dst, &event.src) else { return };
-        let state = self.destinations.touch_by(dst.host.hash64(), by);
-        if !late {
-            let source = src.host.hash64();
-            state.sources.turn(event.time, TEN_MINUTES);
-            state.sources.now.add(source);
-            state.failed.turn(event.time, TEN_MINUTES);
-            state.failed_logons.turn(event.time, TEN_MINUTES);
-            match &event.body {
-                Body::Flow(flow) if flow.state.failed() => {
-                    state.failed.now.add(source);
-                }
-                Body::Authentication(auth) if auth.outcome == Outcome::Failure => {
-                    state.failed_logons.now.add(source);
-                }
-                _ => {}
+        let state = DESTINATIONS.touch(&mut self.destinations, (dst.host.hash64(), by), event);
+        let source = src.host.hash64();
+        state.sources.turn(event.time, TEN_MINUTES);
+        state.sources.now.add(source);
+        state.failed.turn(event.time, TEN_MINUTES);
+        state.failed_logons.turn(event.time, TEN_MINUTES);
+        match &event.body {
+            Body::Flow(flow) if flow.state.failed() => {
+                state.failed.now.add(source);
             }
+            Body::Authentication(auth) if auth.outcome == Outcome::Failure => {
+                state.failed_logons.now.add(source);
+            }
+            _ => {}
         }
         window.set(W::DstSources10m, state.sources.estimate());
         window.set(W::DstFailedSources10m, state.failed.estimate());
@@ -271,7 +295,10 @@ impl Surroundings {
         window: &mut WindowValues,
     ) {
         let Some(user) = &event.user else { return };
-        let state = self.accounts.touch_by(hash_bytes(user.as_bytes()), by);
+        let key = hash_bytes(user.as_bytes());
+        ACCOUNTS.touch(&mut self.accounts, (key, by), event).count(event, auth, window);
+        // All timelines share one profile: to an empty one, every usual host would look new.
+        let state = self.accounts.touch_by(key, by);
         state.observe(event, auth, late, &mut self.novelty, window);
         self.novelty_groups |= by;
         let mut row = rows::Row::default();
@@ -290,42 +317,35 @@ impl Surroundings {
         event: &Event,
         auth: &Authentication,
         by: u64,
-        late: bool,
         window: &mut WindowValues,
     ) {
         let Some(src) = &event.src else { return };
-        let key = mix64(src.host.hash64());
+        let from = src.host.hash64();
+        let key = LOGON_SOURCES.select(&mut self.logon_sources, (mix64(from), by), event);
         let state = self.logon_sources.touch_by(key, by);
-        if !late {
-            state.observe(event);
-            if auth.outcome == Outcome::Failure {
-                let told = self.witnesses.touch_by(key, by);
-                state.fail(told, log, event, auth);
-            }
+        state.observe(event);
+        if auth.outcome == Outcome::Failure {
+            state.fail(self.witnesses.touch_by(key, by), log, event, auth);
         }
-        window.set(W::AuthFailuresSrc10m, state.failures.total());
+        let failures = state.failures.total();
+        window.set(W::AuthFailuresSrc10m, failures);
         window.set(W::AuthFailuresSrc1h, state.failures_long());
         window.set(W::AuthUsersSrc10m, state.users.estimate());
-        let from = src.host.hash64();
         let ours = src.host.is_internal() || self.standings.holds(from);
-        if !late && auth.outcome == Outcome::Success && ours {
+        if auth.outcome == Outcome::Success && ours {
             let account = event.user.as_ref().map(|user| hash_bytes(user.as_bytes()));
             let to = event.dst.as_ref().map(|dst| dst.host.hash64());
             // Where no sensor sees connections, hosts are known by who logs on to them.
-            if let Some(to) = to {
-                self.site.add(to, event.time);
-                self.site_groups |= by;
-            }
-            self.standings.touch_by(from, by).log_on(account, to, event.time, &self.site);
+            let site = self.site(to, by, event);
+            self.standing(from, by, event).log_on(account, to, event.time, &site);
         }
-        if let Some(standing) = self.standings.get(from) {
-            window.set(W::AuthSuccessRatioSrc10m, standing.succeeding(state.failures.total()));
+        if let Some(standing) = Standing::TIMELINES.get(&mut self.standings, from, event) {
+            window.set(W::AuthSuccessRatioSrc10m, standing.succeeding(failures));
         }
         if auth.outcome == Outcome::Success {
             // On a machine that many use, the failures of others are not this account's.
             let own = window.get(W::AuthFailuresUser10m);
-            let source = state.failures.total();
-            let counted = if event.user.is_some() { source.min(own) } else { source };
+            let counted = if event.user.is_some() { failures.min(own) } else { failures };
             window.set(W::AuthSuccessesAfterFailures, counted);
         }
     }

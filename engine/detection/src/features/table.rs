@@ -2,6 +2,9 @@
 //! the clock algorithm, second chance) makes room. Insertion, lookup and eviction are O(1)
 //! amortised.
 //!
+//! Every entry belongs to the tenant whose event created it. While one tenant holds more than half
+//! of a full table, only its entries are evicted, so a flood cannot flush the state of the others.
+//!
 //! Keys are hashes already (entities, pairs), so they are not hashed again. Nothing iterates in an
 //! order that the hasher decides.
 
@@ -33,7 +36,45 @@ struct Slot<V> {
     changed: bool,
     /// Whose state it is: what was or-ed together since it was taken last.
     owner: u64,
+    tenant: u8,
     value: V,
+}
+
+/// State that tables have discarded.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct TableLosses {
+    /// Entries evicted from a full table.
+    pub evicted: u64,
+    /// Entries cleared for an event that was older than all timelines of its entity.
+    pub reset: u64,
+}
+
+impl std::iter::Sum for TableLosses {
+    fn sum<I: Iterator<Item = Self>>(tables: I) -> Self {
+        tables.fold(Self::default(), |sum, table| Self {
+            evicted: sum.evicted + table.evicted,
+            reset: sum.reset + table.reset,
+        })
+    }
+}
+
+/// The part of a [`StateTable`] that does not depend on the type of its entries.
+pub trait Table {
+    /// Charges the entries that are created from now on to `tenant`.
+    fn set_tenant(&mut self, tenant: u8);
+
+    /// Returns what the table has discarded since the last call.
+    fn take_losses(&mut self) -> TableLosses;
+}
+
+impl<V> Table for StateTable<V> {
+    fn set_tenant(&mut self, tenant: u8) {
+        self.tenant = tenant;
+    }
+
+    fn take_losses(&mut self) -> TableLosses {
+        std::mem::take(&mut self.losses)
+    }
 }
 
 /// State by key, at most `capacity` entries.
@@ -42,7 +83,13 @@ pub struct StateTable<V> {
     slots: Vec<Slot<V>>,
     hand: usize,
     capacity: usize,
-    evicted: u64,
+    losses: TableLosses,
+    /// The tenant of new entries.
+    tenant: u8,
+    /// Entries by tenant.
+    held: Vec<u32>,
+    /// The tenant that holds more than half of the capacity, if there is one.
+    largest: u8,
     /// Whether it is remembered what changes.
     tracks: bool,
     /// Places that changed since they were taken last, in the order in which they did first.
@@ -57,7 +104,10 @@ impl<V: Default> StateTable<V> {
             slots: Vec::new(),
             hand: 0,
             capacity: capacity.clamp(1, u32::MAX as usize),
-            evicted: 0,
+            losses: TableLosses::default(),
+            tenant: 0,
+            held: vec![0; 1 << u8::BITS],
+            largest: 0,
             tracks: false,
             changed: Vec::new(),
         }
@@ -69,6 +119,17 @@ impl<V: Default> StateTable<V> {
         let slot = &mut self.slots[at as usize];
         slot.used = true;
         Some(&mut slot.value)
+    }
+
+    /// Returns the state of `key`. Does not count as use.
+    pub fn peek(&self, key: u64) -> Option<&V> {
+        self.index.get(&key).map(|&at| &self.slots[at as usize].value)
+    }
+
+    /// Clears the state of `key`, and counts that as a loss.
+    pub fn reset(&mut self, key: u64, owner: u64) {
+        *self.touch_by(key, owner) = V::default();
+        self.losses.reset += 1;
     }
 
     /// Whether there is state of `key`. Does not count as use.
@@ -145,7 +206,8 @@ impl<V: Default> StateTable<V> {
             self.slots[at as usize].used = true;
             return at as usize;
         }
-        let new = |changed| Slot { key, used: true, changed, owner: 0, value: fresh() };
+        let tenant = self.tenant;
+        let new = |changed| Slot { key, used: true, changed, owner: 0, tenant, value: fresh() };
         let at = if self.slots.len() < self.capacity {
             self.slots.push(new(false));
             self.slots.len() - 1
@@ -155,19 +217,26 @@ impl<V: Default> StateTable<V> {
             let listed = self.slots[at].changed;
             let old = std::mem::replace(&mut self.slots[at], new(listed));
             self.index.remove(&old.key);
-            self.evicted += 1;
+            self.held[usize::from(old.tenant)] -= 1;
+            self.losses.evicted += 1;
             evict(old.key, old.value);
             at
         };
         self.index.insert(key, at as u32);
+        self.held[usize::from(tenant)] += 1;
+        if self.held[usize::from(tenant)] > self.held[usize::from(self.largest)] {
+            self.largest = tenant;
+        }
         at
     }
 
     fn victim(&mut self) -> usize {
+        let has_majority = self.held[usize::from(self.largest)] as usize > self.capacity / 2;
         loop {
             let at = self.hand;
             self.hand = (self.hand + 1) % self.slots.len();
-            if !std::mem::take(&mut self.slots[at].used) {
+            let slot = &mut self.slots[at];
+            if (!has_majority || slot.tenant == self.largest) && !std::mem::take(&mut slot.used) {
                 return at;
             }
         }
@@ -183,9 +252,9 @@ impl<V: Default> StateTable<V> {
         self.slots.is_empty()
     }
 
-    /// Entries that had to make room so far.
+    /// Entries that had to make room since losses were last taken.
     pub fn evicted(&self) -> u64 {
-        self.evicted
+        self.losses.evicted
     }
 }
 
@@ -227,6 +296,16 @@ mod tests {
             *table.touch_by(key, key) = 30;
         }
         assert_eq!(taken(&mut table).len(), 2, "what had to make room is gone");
+    }
+
+    #[test]
+    fn a_flood_of_one_tenant_does_not_evict_the_others() {
+        let mut table: StateTable<u32> = StateTable::new(100);
+        (0..40).for_each(|key| _ = table.touch(key));
+        table.set_tenant(1);
+        (1_000..9_000).for_each(|key| _ = table.touch(key));
+        assert!((0..40).all(|key| table.holds(key)));
+        assert_eq!(table.take_losses().evicted, 8_000 - 60);
     }
 
     #[test]

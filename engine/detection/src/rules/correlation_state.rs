@@ -4,13 +4,15 @@
 //! grow with the traffic, must evict the same groups in every run (rsigma's own engine picks them
 //! in the order of a randomly seeded hash map), and must pass fired correlations on to those above.
 
+use crate::features::timelines::TIMELINES;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
 use rsigma_eval::{CompiledCorrelation, CorrelationAction, Event, GroupKey, WindowState};
 use rsigma_parser::{CorrelationType, WindowMode};
 use std::collections::BTreeMap;
+use threat::limits::LATE_SECONDS;
 
 /// Groups of all correlations together. A group takes some 200 bytes, so that a flood of sources
-/// holds some 15 MB; the groups untouched for longest go first.
+/// holds some 15 MB; see `make_room` for which are evicted.
 pub const CORRELATION_GROUPS: usize = 65_536;
 
 /// Window entries of all groups together (16 to 60 bytes each).
@@ -28,8 +30,10 @@ pub const GROUP_ENTRIES_MOST: usize = 65_536;
 pub struct Turned {
     /// Groups evicted.
     pub groups: u64,
-    /// Oldest entries dropped from full groups.
+    /// Oldest entries dropped from full groups, where that can change the result.
     pub entries: u64,
+    /// Windows cleared for an event that was older than all timelines of its group.
+    pub resets: u64,
 }
 
 /// A condition that holds.
@@ -41,13 +45,22 @@ pub struct Fired {
     pub group: Vec<(String, String)>,
 }
 
+/// The window of a group on one timeline.
 #[derive(Debug)]
-struct Group {
+struct Timeline {
     window: WindowState,
-    /// When it was last touched, in updates.
-    touched: u64,
+    /// The latest event time, seconds.
+    latest: i64,
     /// Event time of its last alert, seconds.
     alerted: Option<i64>,
+}
+
+#[derive(Debug, Default)]
+struct Group {
+    /// Newest first: events from a backfill or a wrong clock are counted apart from the others.
+    timelines: Vec<Timeline>,
+    /// When it was last touched, in updates.
+    touched: u64,
 }
 
 /// Windows of all groups.
@@ -103,34 +116,73 @@ impl States {
         self.make_room();
         self.updates += 1;
         let group_key = GroupKey::extract(event, &correlation.group_by, &[key]);
-        let group = self.groups.entry((place, group_key.0.clone())).or_insert_with(|| Group {
-            window: WindowState::new_for(correlation.correlation_type),
-            touched: 0,
-            alerted: None,
-        });
+        let group = self.groups.entry((place, group_key.0.clone())).or_default();
         group.touched = self.updates;
-        let before = len(&group.window);
-        let fired = group.step(correlation, key, event, secs, &mut self.turned.entries);
-        self.entries = self.entries + len(&group.window) - before;
+        let before = group.entries();
+        let timeline = group.timeline(correlation, secs, &mut self.turned.resets);
+        let fired = timeline.step(correlation, key, event, secs, &mut self.turned.entries);
+        self.entries = self.entries + group.entries() - before;
         fired.map(|value| Fired { value, group: group_key.to_pairs(&correlation.group_by) })
     }
 
-    /// Evicts the half of the groups that was untouched for longest when a bound is reached.
+    /// When a bound is reached, evicts half of the groups of the correlations that hold most, so
+    /// that a flood into one rule leaves the others alone. Groups with a single entry go first, as
+    /// forged sources leave them, and then those untouched for longest.
     fn make_room(&mut self) {
-        if self.groups.len() < CORRELATION_GROUPS && self.entries < CORRELATION_ENTRIES {
+        let by_entries = self.entries >= CORRELATION_ENTRIES;
+        if self.groups.len() < CORRELATION_GROUPS && !by_entries {
             return;
         }
-        let mut touched: Vec<u64> = self.groups.values().map(|g| g.touched).collect();
-        touched.sort_unstable();
-        let oldest_kept = touched.get(touched.len().div_ceil(2)).copied().unwrap_or(u64::MAX);
+        let rank = |group: &Group| (group.entries() > 1, group.touched);
+        let mut held: BTreeMap<u16, (usize, Vec<(bool, u64)>)> = BTreeMap::new();
+        for ((place, _), group) in &self.groups {
+            let (size, ranks) = held.entry(*place).or_default();
+            *size += if by_entries { group.entries() } else { 1 };
+            ranks.push(rank(group));
+        }
+        let mean = held.values().map(|(size, _)| size).sum::<usize>() / held.len().max(1);
+        held.retain(|_, (size, _)| *size >= mean / 2);
+        held.values_mut().for_each(|(_, ranks)| ranks.sort_unstable());
         let before = self.groups.len();
-        self.groups.retain(|_, g| g.touched >= oldest_kept);
+        self.groups.retain(|(place, _), group| {
+            held.get(place).is_none_or(|(_, ranks)| rank(group) > ranks[(ranks.len() - 1) / 2])
+        });
         self.turned.groups += (before - self.groups.len()) as u64;
-        self.entries = self.groups.values().map(|g| len(&g.window)).sum();
+        self.entries = self.groups.values().map(Group::entries).sum();
     }
 }
 
 impl Group {
+    fn entries(&self) -> usize {
+        self.timelines.iter().map(|timeline| len(&timeline.window)).sum()
+    }
+
+    /// Returns the first timeline whose window reaches back to `secs`, or else a new one.
+    fn timeline(
+        &mut self,
+        correlation: &CompiledCorrelation,
+        secs: i64,
+        resets: &mut u64,
+    ) -> &mut Timeline {
+        let reach = correlation.timespan_secs.max(LATE_SECONDS as u64);
+        let fits = |it: &Timeline| it.latest <= secs.saturating_add_unsigned(reach);
+        let at = self.timelines.iter().position(fits).unwrap_or_else(|| {
+            if self.timelines.len() == TIMELINES {
+                self.timelines.pop();
+                *resets += 1;
+            }
+            let window = WindowState::new_for(correlation.correlation_type);
+            self.timelines.reserve_exact(1);
+            self.timelines.push(Timeline { window, latest: secs, alerted: None });
+            self.timelines.len() - 1
+        });
+        let timeline = &mut self.timelines[at];
+        timeline.latest = timeline.latest.max(secs);
+        timeline
+    }
+}
+
+impl Timeline {
     fn step(
         &mut self,
         correlation: &CompiledCorrelation,
@@ -145,7 +197,12 @@ impl Group {
             return None;
         }
         push(&mut self.window, correlation, key, event, secs);
-        *dropped += bound(&mut self.window, group_entries(correlation));
+        let room = group_entries(correlation);
+        let cut = bound(&mut self.window, room);
+        // A count has room for its threshold, so it fires all the same.
+        let is_count =
+            matches!(self.window, WindowState::EventCount { .. } | WindowState::ValueCount { .. });
+        *dropped += if is_count && room < GROUP_ENTRIES_MOST { 0 } else { cut };
         let value = check(&self.window, correlation)?;
         let quiet = correlation.suppress_secs.zip(self.alerted);
         if quiet.is_some_and(|(suppress, last)| secs - last < suppress as i64) {

@@ -98,6 +98,8 @@ pub struct CorrelatorCounts {
     pub evicted_groups: u64,
     /// Oldest entries dropped because a group was full.
     pub dropped_entries: u64,
+    /// Windows cleared for an event that was older than all timelines of its group.
+    pub resets: u64,
 }
 
 /// The fields of an input, or of a correlation that fired, as an event for the rule engine.
@@ -238,6 +240,7 @@ impl Correlator {
             entries: self.states.entries(),
             evicted_groups: turned.groups,
             dropped_entries: turned.entries,
+            resets: turned.resets,
         };
         self.hosts.values().map(Self::counts).fold(own, |sum, more| CorrelatorCounts {
             inputs: sum.inputs,
@@ -246,6 +249,7 @@ impl Correlator {
             entries: sum.entries + more.entries,
             evicted_groups: sum.evicted_groups + more.evicted_groups,
             dropped_entries: sum.dropped_entries + more.dropped_entries,
+            resets: sum.resets + more.resets,
         })
     }
 }

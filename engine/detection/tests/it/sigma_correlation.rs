@@ -276,3 +276,36 @@ fn a_million_groups_and_a_flood_stay_bounded() {
     assert!(counts.entries < 3 * 1_025 + 2 * 4_097, "{counts:?}");
     assert!(counts.dropped_entries > 10_000, "{counts:?}");
 }
+
+/// Feeds one connection from the address `src`, and returns whether a correlation fired.
+fn fires(set: &RuleSet, correlator: &mut Correlator, secs: i64, src: u32) -> bool {
+    let src = std::net::Ipv4Addr::from_bits(0x0b00_0000 + src).to_string();
+    let event = flow(secs, &src, "192.168.1.1", 22, Flow::default());
+    !correlator.feed(&input(set, &event).unwrap()).is_empty()
+}
+
+fn five_a_minute() -> RuleSet {
+    let count = correlation("many", "event_count", "base_flow", "  condition: { gte: 5 }\n");
+    load(&(BASE.to_owned() + &count))
+}
+
+#[test]
+fn a_backfill_is_correlated_apart_from_live_events() {
+    let set = five_a_minute();
+    let mut correlator = Correlator::new(&set);
+    let mut feed = |secs| fires(&set, &mut correlator, secs, 1);
+    assert!(!feed(1_000_000));
+    assert!(!(0..20).any(|hour| feed(hour * 3_600)), "one an hour is not five a minute");
+    assert_eq!((0..5).position(|n| feed(100_000 + n)), Some(4), "a burst in the backfill");
+    assert_eq!((1..5).position(|n| feed(1_000_000 + n)), Some(3), "the live window is intact");
+}
+
+#[test]
+fn a_flood_of_single_events_does_not_evict_an_attack_in_progress() {
+    let set = five_a_minute();
+    let mut correlator = Correlator::new(&set);
+    assert!(!(0..4).any(|secs| fires(&set, &mut correlator, secs, 0)));
+    assert!(!(1..70_000).any(|src| fires(&set, &mut correlator, 5, src)));
+    assert!(correlator.counts().evicted_groups > 0);
+    assert!(fires(&set, &mut correlator, 6, 0));
+}

@@ -6,7 +6,7 @@
 
 use super::{Destination, Surroundings};
 use crate::features::account::{Account, Novelty};
-use crate::features::company::{Following, Standing};
+use crate::features::company::{Following, Site, Standing};
 use crate::features::habits::Habits;
 use crate::features::source_state::TEN_MINUTES;
 use crate::features::state::{Error, Kind, Piece, piece, state};
@@ -25,10 +25,7 @@ impl Surroundings {
         if groups != 0 {
             all.push(piece(0, groups, &self.novelty));
         }
-        let groups = std::mem::take(&mut self.site_groups);
-        if groups != 0 {
-            all.push(piece(0, groups, &self.site));
-        }
+        self.sites.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         self.followings.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         self.standings.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
         all
@@ -69,7 +66,11 @@ impl Surroundings {
                     self.novelty = there;
                 }
             }
-            Kind::Site => self.site = self.site.joined(&state(piece)?),
+            Kind::Site => {
+                let there: Site = state(piece)?;
+                let here = self.sites.touch(key);
+                *here = here.joined(&there);
+            }
             Kind::Following => {
                 let there: Following = state(piece)?;
                 let here = self.followings.touch(key);

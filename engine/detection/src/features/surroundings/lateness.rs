@@ -1,0 +1,95 @@
+//! Which events arrive out of order, judged for each sending host by its own clock.
+
+use crate::features::table::StateTable;
+use crate::features::timelines::MAX_JUMP;
+use std::collections::BTreeMap;
+use threat::entity::hash_bytes;
+use threat::entropy::mix64;
+use threat::limits::LATE_SECONDS;
+use threat::{Event, SourceId, Timestamp};
+
+/// Sending hosts with a watermark, in about 4 MB. An evicted host's next event is on time.
+const MAX_HOSTS: usize = 65_536;
+
+/// After so many late events in a row the host's clock was set back, or another capture began.
+const LATE_IN_A_ROW: u32 = 64;
+
+/// Untyped fields that name the host that wrote a record.
+const HOST_FIELDS: [&str; 4] = ["Computer", "host.name", "host", "_system_name"];
+
+#[derive(Clone, Copy, Default)]
+struct Watermark {
+    /// The latest start.
+    newest: Option<Timestamp>,
+    late_run: u32,
+    /// The previous event was far ahead and did not move the mark.
+    jumped: bool,
+}
+
+impl Watermark {
+    /// A log has its connections in the order of their starts or, as Zeek writes them, of their
+    /// ends. In either none was over before another began that comes earlier, however long it was.
+    fn is_late(&mut self, event: &Event) -> bool {
+        let newest = *self.newest.get_or_insert(event.time);
+        // One line with a wrong date does not move the mark; a second one in a row confirms it.
+        self.jumped = event.time.since(newest) > MAX_JUMP && !self.jumped;
+        if self.jumped {
+            return false;
+        }
+        let continues = self.late_run < LATE_IN_A_ROW;
+        if continues && newest.since(event.over()) > LATE_SECONDS {
+            self.late_run += 1;
+            return true;
+        }
+        self.newest = Some(if continues { newest.max(event.time) } else { event.time });
+        self.late_run = 0;
+        false
+    }
+}
+
+/// Returns a hash of the host that wrote `event`, or of its kind of log if it names no host.
+fn sending_host(event: &Event) -> u64 {
+    let field = event.extra.iter().find(|(name, _)| HOST_FIELDS.contains(&name.as_str()));
+    match (field.and_then(|(_, value)| value.as_str()), &event.dst) {
+        (Some(name), _) => hash_bytes(name.as_bytes()),
+        (None, Some(own)) if event.is_by_host() || event.src.is_none() => own.host.hash64(),
+        _ => hash_bytes(event.origin.service.as_bytes()),
+    }
+}
+
+/// The watermarks of all sending hosts.
+pub(super) struct Lateness {
+    marks: StateTable<Watermark>,
+    /// By source: what its hosts' keys are derived from, and its late events.
+    sources: BTreeMap<SourceId, (u64, u64)>,
+    salts: u64,
+}
+
+impl Default for Lateness {
+    fn default() -> Self {
+        Self { marks: StateTable::new(MAX_HOSTS), sources: BTreeMap::new(), salts: 0 }
+    }
+}
+
+impl Lateness {
+    /// Returns whether `event` is late for its host within `source`, and counts it if so.
+    pub fn is_late(&mut self, source: SourceId, event: &Event) -> bool {
+        let (salt, count) = self.sources.entry(source).or_insert_with(|| {
+            self.salts += 1;
+            (mix64(self.salts), 0)
+        });
+        let late = self.marks.touch(mix64(*salt ^ sending_host(event))).is_late(event);
+        *count += u64::from(late);
+        late
+    }
+
+    /// Returns the number of late events of `source`.
+    pub fn count(&self, source: SourceId) -> u64 {
+        self.sources.get(&source).map_or(0, |(_, count)| *count)
+    }
+
+    /// Starts `source` afresh. The watermarks of its hosts age out of the table.
+    pub fn forget(&mut self, source: SourceId) {
+        self.sources.remove(&source);
+    }
+}
