@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
+use threat::limits::FIRST_EXAMPLES;
 use threat::{SourceNames, Threat, ThreatId, Timestamp};
 use tokio::sync::oneshot;
 
@@ -294,7 +295,7 @@ impl Threats {
             tally: std::mem::take(&mut state.judgement.tally),
             threats: state.judgement.folder.open().cloned().collect(),
             learnt_rows: state.sample.most(),
-            turned_away: state.judgement.folder.turned_away(),
+            turned_away: state.judgement.folder.losses().refused,
             latency: Latency::of(&state.latencies),
         };
         // Whoever asked may have gone; the record is written all the same.
@@ -319,7 +320,8 @@ impl Actor for Threats {
             barriers: BTreeMap::new(),
             rules: BTreeMap::new(),
             record: Record::default(),
-            examples: BTreeMap::new(),
+            // The first examples of these are stored already.
+            examples: self.known.iter().map(|t| (t.id, FIRST_EXAMPLES as u32)).collect(),
             slips: VecDeque::new(),
             latencies: VecDeque::new(),
             read_at: BTreeMap::new(),

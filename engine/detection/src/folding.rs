@@ -1,18 +1,35 @@
 //! Folding verdicts into threats: one record per entity, class and event-time hour, with counts
 //! inside.
+//!
+//! A flood is one finding about its target, not one for each of its sources. When the table is
+//! crowded, the class and sender that fill it share one overflow finding per hour.
 
+use crate::ensemble::{REPEAT_LIMIT, RULE_THREAT};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use threat::entity::Entity;
+use threat::limits::THREAT_RULES;
+use threat::quota::{Holder, Quota};
 use threat::threats::Indicators;
 use threat::{
-    Ballot, Body, DetectorKind, Event, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp,
-    Verdict,
+    Ballot, Body, DetectorKind, Event, Host, RuleHit, Severity, SourceId, Text, Threat,
+    ThreatClass, ThreatId, Timestamp, Verdict,
 };
 
 /// Threats held open at once: a flood of forged sources must not take the memory. At about 1 KiB
 /// each this is 100 MB; what finds no room is counted and still stands in the ledger.
 pub const OPEN_THREATS: usize = 100_000;
+
+/// External sources with findings of their own against one target, for each class, severity and
+/// hour. An exposed SSH server sees a few hundred; beyond that nobody handles them one by one.
+pub const MAX_SOURCES_PER_TARGET: usize = 256;
+
+/// Window fields that count the sources of a destination's connections. A rule that matches on one
+/// describes the target, and the source of the event may be forged.
+const TARGET_FIELDS: [&str; 2] = ["window.dst.sources_10m", "window.dst.failed_sources_10m"];
+
+/// The sender that findings of an earlier process are charged to.
+const RESTORED: u64 = u64::MAX;
 
 /// A threat's hour is over, and its record closed, when event time is so far past it.
 pub const CLOSE_AFTER_HOURS: i64 = 2;
@@ -27,14 +44,50 @@ pub const CLOSE_AFTER_QUIET: Duration = Duration::from_secs(2 * 3_600);
 /// not fill them.
 const DOMAIN_BYTES: usize = 1_024;
 
+/// The hash of a target, with the class, severity and hour of the attacks on it.
+type Attack = (u64, ThreatClass, Severity, i64);
+
+/// An open finding, with the room that it was given.
+#[derive(Debug)]
+struct Open {
+    threat: Threat,
+    holder: Holder,
+    attack: Option<Attack>,
+}
+
+/// What a [`Folder`] could not record in full since the start.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct FoldingLosses {
+    /// Events folded into an overflow finding because their class or sender had used its share.
+    pub merged: u64,
+    /// Events that got no finding because the table was full.
+    pub refused: u64,
+}
+
 /// The threats of a node that may still grow.
-#[derive(Debug, Default)]
+#[derive(Debug)]
 pub struct Folder {
-    open: BTreeMap<ThreatId, Threat>,
+    open: BTreeMap<ThreatId, Open>,
     changed: BTreeSet<ThreatId>,
     /// When open threats changed last.
     changed_at: BTreeMap<ThreatId, Duration>,
-    turned_away: u64,
+    quota: Quota,
+    /// The number of open findings of external sources, by attack.
+    attackers: BTreeMap<Attack, usize>,
+    losses: FoldingLosses,
+}
+
+impl Default for Folder {
+    fn default() -> Self {
+        Self {
+            open: BTreeMap::new(),
+            changed: BTreeSet::new(),
+            changed_at: BTreeMap::new(),
+            quota: Quota::new(OPEN_THREATS),
+            attackers: BTreeMap::new(),
+            losses: FoldingLosses::default(),
+        }
+    }
 }
 
 /// What folding a verdict did.
@@ -51,31 +104,83 @@ pub enum Folded {
 impl Folder {
     /// Takes back threats that a checkpoint kept.
     pub fn restore(&mut self, threats: impl IntoIterator<Item = Threat>) {
-        self.open.extend(threats.into_iter().map(|t| (t.id, t)));
+        for threat in threats {
+            let holder = Holder::new(RESTORED, threat.class, threat.severity);
+            self.insert(Open { threat, holder, attack: None });
+        }
     }
 
-    /// Folds the verdict on an event in. Call for verdicts that are threats.
-    pub fn fold(&mut self, event: &Event, verdict: &Verdict) -> Folded {
-        let (class, technique) = classify(verdict);
-        let entity = entity_of(event, class);
-        let id = ThreatId::of(&entity, class, event.time.hour());
-        let known = self.open.contains_key(&id);
-        if !known && self.open.len() >= OPEN_THREATS {
-            self.turned_away += 1;
-            return Folded::TurnedAway;
+    /// Folds in a verdict that is a threat. `repeats` is how often the event's entity did the same
+    /// kind of thing before.
+    pub fn fold(
+        &mut self,
+        source: SourceId,
+        event: &Event,
+        verdict: &Verdict,
+        repeats: u32,
+    ) -> Folded {
+        let ((class, technique), hour) = (classify(verdict), event.time.hour());
+        let mut entity = entity_of(event, class);
+        let mut id = ThreatId::of(&entity, class, hour);
+        let holder = Holder::new(source.0.into(), class, verdict.severity);
+        let mut attack = None;
+        if !self.open.contains_key(&id) {
+            if let Some(target) = external_target(event, &entity) {
+                let key = (target.hash64(), class, verdict.severity, hour);
+                let is_flood = (is_about_target(verdict) && repeats < REPEAT_LIMIT)
+                    || self.attackers.get(&key).is_some_and(|n| *n >= MAX_SOURCES_PER_TARGET);
+                if is_flood {
+                    entity = Entity::crowd(Some(target));
+                    id = ThreatId::of(&entity, class, hour);
+                } else {
+                    attack = Some(key);
+                }
+            }
+            if !self.quota.admits(holder) && !self.open.contains_key(&id) {
+                self.losses.merged += 1;
+                (entity, attack) = (Entity::crowd(None), None);
+                id = ThreatId::of(&entity, class, hour);
+            }
         }
-        let threat =
-            self.open.entry(id).or_insert_with(|| fresh(id, entity, class, technique, event.time));
-        grow(threat, event, verdict);
+        let known = self.open.contains_key(&id);
+        if !known && self.open.len() < OPEN_THREATS {
+            let threat = fresh(id, entity, class, technique, event.time);
+            self.insert(Open { threat, holder, attack });
+        }
+        let Some(open) = self.open.get_mut(&id) else {
+            self.losses.refused += 1;
+            return Folded::TurnedAway;
+        };
+        grow(&mut open.threat, event, verdict);
         self.changed.insert(id);
         if known { Folded::Grown(id) } else { Folded::New(id) }
+    }
+
+    fn insert(&mut self, open: Open) {
+        self.quota.charge(open.holder, 1);
+        if let Some(attack) = open.attack {
+            *self.attackers.entry(attack).or_default() += 1;
+        }
+        self.open.insert(open.threat.id, open);
+    }
+
+    fn remove(&mut self, id: ThreatId) -> Option<Threat> {
+        self.changed_at.remove(&id);
+        let Open { threat, holder, attack } = self.open.remove(&id)?;
+        self.quota.release(holder, 1);
+        if let Some(attack) = attack
+            && let Some(count @ 2..) = self.attackers.remove(&attack)
+        {
+            self.attackers.insert(attack, count - 1);
+        }
+        Some(threat)
     }
 
     /// The threats that changed between the last call and this one, at `now`.
     pub fn take_changed(&mut self, now: Duration) -> Vec<Threat> {
         let changed = std::mem::take(&mut self.changed);
         self.changed_at.extend(changed.iter().map(|id| (*id, now)));
-        changed.into_iter().filter_map(|id| self.open.get(&id).cloned()).collect()
+        changed.into_iter().filter_map(|id| self.get(id).cloned()).collect()
     }
 
     /// Gives up the threats whose hour is over at `latest` in event time, and that have not changed
@@ -88,19 +193,14 @@ impl Folder {
             let quiet = now.saturating_sub(changed_at) >= CLOSE_AFTER_QUIET;
             (quiet || crowded) && !self.changed.contains(id)
         };
-        let over = self.open.iter().filter(|(id, threat)| over(threat, latest) && quiet(id));
+        let over = self.open.iter().filter(|(id, open)| over(&open.threat, latest) && quiet(id));
         let over: Vec<ThreatId> = over.map(|(id, _)| *id).collect();
-        over.into_iter()
-            .filter_map(|id| {
-                self.changed_at.remove(&id);
-                self.open.remove(&id)
-            })
-            .collect()
+        over.into_iter().filter_map(|id| self.remove(id)).collect()
     }
 
     /// The open threats.
     pub fn open(&self) -> impl Iterator<Item = &Threat> {
-        self.open.values()
+        self.open.values().map(|open| &open.threat)
     }
 
     /// How many threats are open.
@@ -110,13 +210,31 @@ impl Folder {
 
     /// One open threat.
     pub fn get(&self, id: ThreatId) -> Option<&Threat> {
-        self.open.get(&id)
+        self.open.get(&id).map(|open| &open.threat)
     }
 
-    /// Verdicts that found no room.
-    pub const fn turned_away(&self) -> u64 {
-        self.turned_away
+    /// Returns what could not be recorded in full.
+    pub const fn losses(&self) -> FoldingLosses {
+        self.losses
     }
+}
+
+/// Returns the target of an event that is blamed on an external address.
+fn external_target<'e>(event: &'e Event, blamed: &Entity) -> Option<&'e Host> {
+    let is_external = matches!(blamed, Entity::Host(host @ Host::Ip(_)) if !host.is_internal());
+    // Sites with public addresses mark their own hosts in the flow.
+    let is_local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
+    let target = event.dst.as_ref().filter(|_| is_external && !is_local && event.src.is_some())?;
+    // A name from a log must not make the entity too long to be replicated.
+    Some(&target.host).filter(|host| !matches!(host, Host::Name(name) if name.len() > DOMAIN_BYTES))
+}
+
+/// Returns whether all rules that make `verdict` a threat describe the target and not the source.
+fn is_about_target(verdict: &Verdict) -> bool {
+    let counts_sources =
+        |hit: &RuleHit| hit.fields.iter().any(|(name, _)| TARGET_FIELDS.contains(&name.as_str()));
+    let mut decisive = verdict.rules.iter().filter(|hit| hit.severity >= RULE_THREAT).peekable();
+    decisive.peek().is_some() && decisive.all(counts_sources)
 }
 
 /// Whether a threat's hour is over at `now` in event time.
@@ -193,6 +311,10 @@ fn fresh(
 }
 
 fn grow(threat: &mut Threat, event: &Event, verdict: &Verdict) {
+    if verdict.severity > threat.severity && threat.count > 0 {
+        // The technique follows the most severe event, not the first one.
+        threat.technique = classify(verdict).1.or(threat.technique.take());
+    }
     threat.severity = threat.severity.max(verdict.severity);
     threat.score = threat.score.max(verdict.score);
     threat.first_seen = threat.first_seen.min(event.time);
@@ -202,7 +324,7 @@ fn grow(threat: &mut Threat, event: &Event, verdict: &Verdict) {
         threat.targets.add(&target, 1);
     }
     for hit in &verdict.rules {
-        threat.rules.add(&hit.title, 1);
+        threat.rules.add_within(THREAT_RULES, &hit.title, 1);
     }
     for vote in &verdict.votes {
         match vote.ballot {
@@ -243,7 +365,7 @@ mod tests {
     use super::*;
     use threat::event::{Flow, Origin};
     use threat::verdict::Absence;
-    use threat::{Endpoint, Host, RuleHit, VerdictSource, Vote};
+    use threat::{Endpoint, VerdictSource, Vote};
 
     fn event(secs: f64, src: &str) -> Event {
         let mut e = Event::new(
@@ -281,15 +403,68 @@ mod tests {
         }
     }
 
+    fn fold(folder: &mut Folder, event: &Event, verdict: &Verdict) -> Folded {
+        folder.fold(SourceId(0), event, verdict, 0)
+    }
+
+    /// Returns the address `n` of the network `first`.0.0.0/8.
+    fn address(first: u32, n: usize) -> String {
+        std::net::Ipv4Addr::from_bits((first << 24) + n as u32).to_string()
+    }
+
+    fn entity_of_new(folder: &Folder, folded: Folded) -> String {
+        let Folded::New(id) = folded else { panic!("no new finding: {folded:?}") };
+        folder.get(id).unwrap().entity.to_string()
+    }
+
+    #[test]
+    fn a_rule_about_the_target_names_only_persistent_sources() {
+        let (mut folder, mut probed) = (Folder::default(), verdict(&[("T1595", Severity::Medium)]));
+        probed.rules[0].fields.push((TARGET_FIELDS[1].into(), "20".into()));
+        (0..1_000).for_each(|n| _ = fold(&mut folder, &event(0.0, &address(60, n)), &probed));
+        let found: Vec<_> = folder.open().map(|t| (t.entity.to_string(), t.count)).collect();
+        assert_eq!(found, [("many sources against fd00::1".to_owned(), 1_000)]);
+        let persistent = folder.fold(SourceId(0), &event(0.0, "45.0.0.1"), &probed, REPEAT_LIMIT);
+        assert_eq!(entity_of_new(&folder, persistent), "45.0.0.1");
+    }
+
+    #[test]
+    fn a_crowd_of_attackers_does_not_absorb_a_more_severe_one() {
+        let (mut folder, mut guess) = (Folder::default(), verdict(&[("T1110", Severity::Medium)]));
+        (0..1_000).for_each(|n| _ = fold(&mut folder, &event(0.0, &address(60, n)), &guess));
+        assert_eq!(folder.open_count(), MAX_SOURCES_PER_TARGET + 1);
+        guess.severity = Severity::Critical;
+        let severe = fold(&mut folder, &event(0.0, "45.0.0.1"), &guess);
+        assert_eq!(entity_of_new(&folder, severe), "45.0.0.1");
+        folder.take_changed(Duration::ZERO);
+        folder.close(Timestamp::from_secs_f64(86_400.0).unwrap(), Duration::MAX);
+        assert!(folder.attackers.is_empty());
+    }
+
+    #[test]
+    fn a_class_that_fills_the_table_overflows_and_leaves_room() {
+        let (mut folder, scan) = (Folder::default(), verdict(&[("T1046", Severity::High)]));
+        for n in 0..OPEN_THREATS + 100 {
+            fold(&mut folder, &event(0.0, &address(10, n)), &scan);
+        }
+        assert_eq!(folder.losses(), FoldingLosses { merged: 25_100, refused: 0 });
+        assert_eq!(folder.open().find(|t| t.entity.is_crowd()).unwrap().count, 25_100);
+        let guess = verdict(&[("T1110", Severity::High)]);
+        let other_class = fold(&mut folder, &event(0.0, "45.0.0.1"), &guess);
+        assert_eq!(entity_of_new(&folder, other_class), "45.0.0.1");
+        let other_sender = folder.fold(SourceId(1), &event(0.0, "45.0.0.2"), &scan, 0);
+        assert_eq!(entity_of_new(&folder, other_sender), "45.0.0.2");
+    }
+
     #[test]
     fn an_hour_of_verdicts_is_one_threat_with_the_count_inside() {
         let mut folder = Folder::default();
         let scan = verdict(&[("T1046", Severity::High)]);
         for i in 0..500 {
-            folder.fold(&event(f64::from(i), "10.0.0.1"), &scan);
+            fold(&mut folder, &event(f64::from(i), "10.0.0.1"), &scan);
         }
-        folder.fold(&event(4_000.0, "10.0.0.1"), &scan);
-        folder.fold(&event(10.0, "10.0.0.2"), &scan);
+        fold(&mut folder, &event(4_000.0, "10.0.0.1"), &scan);
+        fold(&mut folder, &event(10.0, "10.0.0.2"), &scan);
         let mut counts: Vec<u64> = folder.open().map(|t| t.count).collect();
         counts.sort_unstable();
         assert_eq!(counts, [1, 1, 500]);
@@ -306,13 +481,13 @@ mod tests {
         let mut folder = Folder::default();
         let hour = |n: f64| Timestamp::from_secs_f64(n * 3_600.0).unwrap();
         let tenth = |n: u32| CLOSE_AFTER_QUIET / 10 * n;
-        folder.fold(&event(0.0, "10.0.0.1"), &verdict(&[]));
+        fold(&mut folder, &event(0.0, "10.0.0.1"), &verdict(&[]));
         assert_eq!(folder.take_changed(tenth(1)).len(), 1);
         assert!(folder.take_changed(tenth(2)).is_empty());
         assert!(folder.close(hour(1.0), tenth(60)).is_empty());
         // Another source is hours ahead, and this one still tells of its past.
         assert!(folder.close(hour(4.0), tenth(10)).is_empty());
-        folder.fold(&event(60.0, "10.0.0.1"), &verdict(&[]));
+        fold(&mut folder, &event(60.0, "10.0.0.1"), &verdict(&[]));
         assert!(folder.close(hour(4.0), tenth(11)).is_empty());
         assert_eq!(folder.take_changed(tenth(11)).len(), 1);
         assert!(folder.close(hour(4.0), tenth(20)).is_empty());

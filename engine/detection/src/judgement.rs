@@ -6,7 +6,7 @@ use crate::ensemble::{REPEAT_LIMIT, rule_threat, settle, thresholds};
 use crate::exceptions::{Exceptions, Left};
 use crate::explain::{cut, example};
 use crate::features::FeatureBatch;
-use crate::folding::{Folded, Folder, classify};
+use crate::folding::{Folded, Folder, FoldingLosses, classify};
 use crate::lineage::Lineage;
 use crate::rules::{CorrelationInput, Correlator, Provenance, Released, Resequencer, RuleSet};
 use crate::summary::summary;
@@ -14,8 +14,8 @@ use crate::tally::{Digest, Tally};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use threat::entropy::mix64;
+use threat::evidence::{Coverage, Selection};
 use threat::exception::{ExceptionId, Hidden};
-use threat::limits::THREAT_EXAMPLES;
 use threat::{
     Counted, EntityId, Event, EventBatch, EventClass, Example, Severity, SourceNames, Span,
     ThreatId, Timestamp, Verdict, VerdictSource,
@@ -70,6 +70,23 @@ impl Settled {
     }
 }
 
+/// What a [`Judgement`] has discarded since the start.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct JudgementLosses {
+    /// Events without a finding of their own.
+    pub folding: FoldingLosses,
+    /// Events that showed new evidence for a finding that had too many examples.
+    pub examples: u64,
+    /// Correlation groups that were evicted.
+    pub correlation_groups: u64,
+    /// Entries dropped from full correlation groups.
+    pub correlation_entries: u64,
+    /// Correlation windows cleared for much older events.
+    pub correlation_resets: u64,
+    /// Batches given up because a shard never answered.
+    pub batches: u64,
+}
+
 /// The machine behind the threats actor.
 pub struct Judgement {
     resequencer: Resequencer<Judged>,
@@ -83,7 +100,9 @@ pub struct Judgement {
     pub tally: Tally,
     /// What is not to be reported.
     pub exceptions: Arc<Exceptions>,
-    examples: BTreeMap<ThreatId, usize>,
+    examples: BTreeMap<ThreatId, Coverage>,
+    /// The losses that no part counts itself, and those of earlier correlators.
+    losses: JudgementLosses,
     suspects: BTreeSet<EntityId>,
     lineage: Lineage,
     sources: SourceNames,
@@ -105,6 +124,7 @@ impl Judgement {
             tally: Tally::default(),
             exceptions: Arc::default(),
             examples: BTreeMap::new(),
+            losses: JudgementLosses::default(),
             suspects: BTreeSet::new(),
             lineage: Lineage::default(),
             sources,
@@ -115,13 +135,30 @@ impl Judgement {
 
     /// Takes other rules for the batches that are not settled. What correlations counted is gone.
     pub fn use_rules(&mut self, rules: &RuleSet) {
+        self.losses = self.losses();
         self.correlator = Correlator::new(rules);
         self.provenance = rules.provenance();
     }
 
+    /// Returns what was discarded since the start.
+    pub fn losses(&self) -> JudgementLosses {
+        let (earlier, counts) = (self.losses, self.correlator.counts());
+        JudgementLosses {
+            folding: self.folder.losses(),
+            examples: earlier.examples,
+            correlation_groups: earlier.correlation_groups + counts.evicted_groups,
+            correlation_entries: earlier.correlation_entries + counts.dropped_entries,
+            correlation_resets: earlier.correlation_resets + counts.resets,
+            batches: self.resequencer.given_up(),
+        }
+    }
+
     /// Takes back threats that were found before; their examples were kept then.
     pub fn restore(&mut self, threats: Vec<threat::Threat>) {
-        self.examples.extend(threats.iter().map(|t| (t.id, THREAT_EXAMPLES)));
+        for threat in &threats {
+            let rules = threat.rules.kept.keys().cloned();
+            self.examples.insert(threat.id, Coverage::resumed(rules, threat.severity));
+        }
         self.folder.restore(threats);
     }
 
@@ -267,7 +304,8 @@ impl Judgement {
         let event = &features.batch.events[verdict.event as usize];
         let (hour, class) = (event.time.hour(), classify(verdict).0);
         settled.count(hour, Counted::Attacks(class));
-        let id = match self.folder.fold(event, verdict) {
+        let repeats = features.repeats[place as usize];
+        let id = match self.folder.fold(settled.span.source, event, verdict, repeats) {
             Folded::TurnedAway => return,
             Folded::New(id) => {
                 settled.count(hour, Counted::Threats(class));
@@ -279,9 +317,9 @@ impl Judgement {
         // Nothing that is kept depends on which batches were joined.
         let row = verdict.event - settled.span.rows.start;
         settled.folded.push((id, row));
-        let kept = self.examples.entry(id).or_default();
-        if *kept < THREAT_EXAMPLES {
-            *kept += 1;
+        let selection = self.examples.entry(id).or_default().select(verdict);
+        self.losses.examples += u64::from(selection == Selection::NoRoom);
+        if selection == Selection::Keep {
             let source = self.sources.get(settled.span.source);
             let source = source.as_deref().unwrap_or("?");
             let mut example = example(features, place as usize, verdict, source, &self.lineage);

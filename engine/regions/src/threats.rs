@@ -21,6 +21,7 @@ use collection::{Collection, is_below};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use threat::mutants::{Mutant, is_live};
+use threat::quota::{Holder, Quota};
 use threat::{ThreatId, Timestamp};
 
 /// How much a state may hold.
@@ -51,6 +52,8 @@ pub struct ThreatState {
     digests: Digests,
     bytes: usize,
     turned_away: u64,
+    quota: Quota,
+    merged: u64,
     /// Changed here and not yet told to others.
     changed: BTreeSet<ThreatId>,
     /// Changed, wherever, and not yet stored.
@@ -67,6 +70,13 @@ struct Kept {
     bytes: u32,
     /// The number of the change that made it so.
     sequence: u64,
+}
+
+impl Kept {
+    /// Returns who is charged for this record, and how many records of the usual size it is worth.
+    fn charge(&self) -> (Holder, usize) {
+        (self.record.holder(), (self.bytes as usize).div_ceil(limits::BYTES / limits::RECORDS))
+    }
 }
 
 /// What became of a record that was taken.
@@ -95,18 +105,39 @@ impl ThreatState {
         let (changed, unstored) = (BTreeSet::new(), BTreeSet::new());
         let (records, digests) = (BTreeMap::new(), Digests::default());
         let (bytes, turned_away, collection) = (0, 0, Collection::default());
-        Self { key, limits, records, digests, bytes, turned_away, changed, unstored, collection }
+        let (quota, merged) = (Quota::new(limits.records), 0);
+        Self {
+            key,
+            limits,
+            records,
+            digests,
+            bytes,
+            turned_away,
+            quota,
+            merged,
+            changed,
+            unstored,
+            collection,
+        }
     }
 
     /// Joins a record that was made here with what is known of its threat; it will be sent to
-    /// others.
+    /// others. A new record whose class or sender has used its share of a crowded state joins the
+    /// overflow finding of its class and hour instead. Records of other nodes have passed that
+    /// check there, and checking them again would keep the states from converging.
     ///
     /// # Errors
     /// [`Error`] when the record is not one that an honest node makes, or belongs to another threat
     /// than its id says; nothing changes then.
-    pub fn take(&mut self, record: Record) -> Result<Taken, Error> {
+    pub fn take(&mut self, mut record: Record) -> Result<Taken, Error> {
+        let known = self.get(record.id);
+        record.check(known)?;
+        if known.is_none() && !self.quota.admits(record.holder()) {
+            self.merged += 1;
+            record.entity = threat::entity::Entity::crowd(None);
+            record.id = ThreatId::of(&record.entity, record.class, record.first_seen.hour());
+        }
         let id = record.id;
-        record.check(self.get(id))?;
         let taken = self.join(record.into(), None)?;
         if matches!(taken, Taken::New | Taken::Grown) {
             self.changed.insert(id);
@@ -181,7 +212,7 @@ impl ThreatState {
                 }
                 self.bytes += bytes as usize;
                 let record = record.into_owned();
-                self.records.insert(id, Box::new(Kept { record, hash, bytes, sequence }));
+                self.insert(Kept { record, hash, bytes, sequence });
                 self.unearthed(id, closed);
                 (Taken::New, 0, hash)
             }
@@ -201,9 +232,13 @@ impl ThreatState {
                     return Ok(Taken::NoRoom);
                 }
                 self.bytes = total;
+                let (holder, units) = kept.charge();
+                self.quota.release(holder, units);
                 kept.bytes = bytes;
                 let before = std::mem::replace(&mut kept.hash, after);
                 (kept.record, kept.sequence) = (joined, sequence);
+                let (holder, units) = kept.charge();
+                self.quota.charge(holder, units);
                 (Taken::Grown, before, after)
             }
         };
@@ -211,6 +246,17 @@ impl ThreatState {
         let before = if is_live(Mutant::DigestsForgetTheOld) { 0 } else { before };
         self.digests.toggle(Place::of(id), before ^ after);
         Ok(taken)
+    }
+
+    fn insert(&mut self, kept: Kept) {
+        let (holder, units) = kept.charge();
+        self.quota.charge(holder, units);
+        self.records.insert(kept.record.id, Box::new(kept));
+    }
+
+    /// Returns how often a record joined an overflow finding; see [`Self::take`].
+    pub const fn merged(&self) -> u64 {
+        self.merged
     }
 
     /// Records, or growth of known ones, for which there was no room. What was turned away once may

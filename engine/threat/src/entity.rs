@@ -168,7 +168,29 @@ pub enum Entity {
     Source(Text),
 }
 
+/// The name of an entity that stands for many, and what separates it from their target.
+const CROWD: (&str, &str) = ("many sources", " against ");
+
 impl Entity {
+    /// Returns the entity of a finding that stands for many sources, such as a flood on `target`.
+    ///
+    /// It is deliberately not a host: a playbook would block the victim.
+    pub fn crowd(target: Option<&Host>) -> Self {
+        let (name, against) = CROWD;
+        Self::Source(target.map_or(name.into(), |host| format!("{name}{against}{host}").into()))
+    }
+
+    /// Returns whether this entity stands for many sources.
+    pub fn is_crowd(&self) -> bool {
+        matches!(self, Self::Source(name) if name == CROWD.0) || self.crowd_target().is_some()
+    }
+
+    /// Returns the target of a [crowd](Self::crowd), if it has one.
+    pub fn crowd_target(&self) -> Option<Host> {
+        let Self::Source(name) = self else { return None };
+        name.strip_prefix(CROWD.0)?.strip_prefix(CROWD.1).map(Host::parse)
+    }
+
     /// The key of this entity's state.
     pub fn id(&self) -> EntityId {
         EntityId(match self {

@@ -106,7 +106,7 @@ pub struct Incident {
     pub last_seen: Timestamp,
     /// Verdicts in all of its threats.
     pub count: u64,
-    /// Its threats.
+    /// Its threats, the most severe first.
     pub threats: Vec<ThreatId>,
     /// The entities that acted, most active first, at most
     /// [`THREAT_INDICATORS`](crate::limits::THREAT_INDICATORS).

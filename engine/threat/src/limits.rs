@@ -41,8 +41,8 @@ pub const ENTITIES_COMPACT: usize = 1_000_000;
 /// Entities with full windows and sequence state; the least recently seen falls back to compact.
 pub const ENTITIES_HOT: usize = 50_000;
 
-/// An event that was over so long before the newest of its source began is scored but moves no
-/// window.
+/// An event that was over so long before the newest of its sending host began is late. It is
+/// analyzed, but trains no account profile.
 pub const LATE_SECONDS: f64 = 60.0;
 
 /// Messages on their way through one shard before its sources are held back: enough to keep every
@@ -52,5 +52,11 @@ pub const SHARD_CREDITS: usize = 8;
 /// Indicators (peers, ports, names) kept in one threat; more are counted.
 pub const THREAT_INDICATORS: usize = 32;
 
-/// Example verdicts kept with a threat, each replayable.
-pub const THREAT_EXAMPLES: usize = 3;
+/// Rules listed in one finding, which covers one class on one entity for an hour; more are counted.
+pub const THREAT_RULES: usize = 128;
+
+/// Events at the start of a finding that always become examples.
+pub const FIRST_EXAMPLES: usize = 3;
+
+/// Examples of one finding at most: one for each rule, and as many that are more severe.
+pub const THREAT_EXAMPLES: usize = 2 * THREAT_RULES;

@@ -290,9 +290,14 @@ pub struct Indicators {
 impl Indicators {
     /// Counts a sighting.
     pub fn add(&mut self, indicator: &str, count: u64) {
+        self.add_within(crate::limits::THREAT_INDICATORS, indicator, count);
+    }
+
+    /// Counts a sighting, in a set of at most `limit` indicators.
+    pub fn add_within(&mut self, limit: usize, indicator: &str, count: u64) {
         if let Some(c) = self.kept.get_mut(indicator) {
             *c += count;
-        } else if self.kept.len() < crate::limits::THREAT_INDICATORS {
+        } else if self.kept.len() < limit {
             self.kept.insert(indicator.into(), count);
         } else {
             self.turned_away += count;

@@ -2,7 +2,8 @@
 
 use crate::error::check;
 use crate::{Result, record};
-use redb::{ReadTransaction, TableDefinition, WriteTransaction};
+use redb::{ReadTransaction, ReadableTable, TableDefinition, WriteTransaction};
+use threat::evidence::Coverage;
 use threat::limits::THREAT_EXAMPLES;
 use threat::{Example, ThreatId};
 
@@ -17,12 +18,29 @@ fn key_bytes(id: ThreatId, n: u32) -> [u8; 20] {
     key
 }
 
+/// Writes examples under their numbers. Numbering starts over when a finding is resumed, so an
+/// example that is replaced moves to the end if it was the best evidence of a rule.
 pub(crate) fn write(txn: &WriteTransaction, examples: &[(ThreatId, u32, Example)]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
+    let mut replaced = Vec::new();
     for (id, n, example) in examples {
         check("the number of an example", *n as usize, THREAT_EXAMPLES - 1)?;
-        let sealed = record::seal(VERSION, &key_bytes(*id, *n), example)?;
-        table.insert((id.0, *n), sealed.as_slice())?;
+        let key = key_bytes(*id, *n);
+        let sealed = record::seal(VERSION, &key, example)?;
+        if let Some(old) = table.insert((id.0, *n), sealed.as_slice())? {
+            replaced.push((*id, record::open::<Example>("examples", VERSION, &key, old.value())?));
+        }
+    }
+    for (id, old) in replaced {
+        let (mut coverage, mut next) = (Coverage::default(), 0);
+        for (n, example) in numbered(&table, id)? {
+            coverage.add(&example.verdict);
+            next = n + 1;
+        }
+        if coverage.lacks(&old.verdict) && (next as usize) < THREAT_EXAMPLES {
+            let sealed = record::seal(VERSION, &key_bytes(id, next), &old)?;
+            table.insert((id.0, next), sealed.as_slice())?;
+        }
     }
     Ok(())
 }
@@ -36,11 +54,18 @@ pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()>
 }
 
 pub(crate) fn of(txn: &ReadTransaction, id: ThreatId) -> Result<Vec<Example>> {
+    Ok(numbered(&txn.open_table(TABLE)?, id)?.into_iter().map(|(_, example)| example).collect())
+}
+
+fn numbered(
+    table: &impl ReadableTable<(u128, u32), &'static [u8]>,
+    id: ThreatId,
+) -> Result<Vec<(u32, Example)>> {
     let mut examples = Vec::new();
-    for entry in txn.open_table(TABLE)?.range((id.0, 0)..=(id.0, u32::MAX))? {
+    for entry in table.range((id.0, 0)..=(id.0, u32::MAX))? {
         let (key, stored) = entry?;
-        let key = key_bytes(id, key.value().1);
-        examples.push(record::open("examples", VERSION, &key, stored.value())?);
+        let n = key.value().1;
+        examples.push((n, record::open("examples", VERSION, &key_bytes(id, n), stored.value())?));
     }
     Ok(examples)
 }

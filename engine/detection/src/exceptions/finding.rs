@@ -17,6 +17,8 @@ pub fn proposed(threat: &Threat) -> Exception {
     let (mut host, mut account) = (None, None);
     match &threat.entity {
         Entity::Host(name) => host = Some(name.to_string().into()),
+        // A flood is identified by its target alone.
+        Entity::Source(_) if threat.entity.is_crowd() && peer(threat).is_some() => {}
         Entity::Source(name) => host = Some(name.clone()),
         Entity::User(name) => account = Some(name.clone()),
     }

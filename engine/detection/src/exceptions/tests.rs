@@ -107,7 +107,7 @@ fn what_is_proposed_for_a_finding_hides_it_and_not_its_neighbours() {
     let finding = |src: &str, dst: &[&str], verdict: &Verdict| {
         let mut folder = Folder::default();
         for dst in dst {
-            folder.fold(&event(src, dst), verdict);
+            folder.fold(threat::SourceId(0), &event(src, dst), verdict, 0);
         }
         folder.open().next().unwrap().clone()
     };

@@ -238,6 +238,8 @@ impl ThreatState {
         let kept = self.records.remove(&id)?;
         self.digests.toggle(Place::of(id), kept.hash);
         self.bytes -= kept.bytes as usize;
+        let (holder, units) = kept.charge();
+        self.quota.release(holder, units);
         Some(*kept)
     }
 
@@ -261,7 +263,7 @@ impl ThreatState {
         let sequence = self.collection.sequence;
         self.digests.toggle(Place::of(id), hash);
         self.bytes += bytes as usize;
-        self.records.insert(id, Box::new(Kept { record, hash, bytes, sequence }));
+        self.insert(Kept { record, hash, bytes, sequence });
         self.changed.insert(id);
         self.unstored.insert(id);
     }

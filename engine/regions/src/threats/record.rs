@@ -10,6 +10,7 @@ use std::borrow::Cow;
 use std::collections::BTreeMap;
 use threat::entity::Entity;
 use threat::mutants::{Mutant, is_live};
+use threat::quota::Holder;
 use threat::threats::Indicators;
 use threat::{
     Classification, DetectorKind, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp, codec,
@@ -174,6 +175,11 @@ impl Record {
     /// Verdicts folded in, of all logs.
     pub fn verdicts(&self) -> u64 {
         self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
+    }
+
+    /// Returns who is charged for the record's room: the first of its sources.
+    pub(super) fn holder(&self) -> Holder {
+        Holder::new(self.counts.first().map_or(0, |count| count.source), self.class, self.severity)
     }
 
     /// By source and segment.

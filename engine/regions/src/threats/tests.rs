@@ -35,6 +35,20 @@ fn threat_of(entity: Entity) -> threat::Threat {
     }
 }
 
+#[test]
+fn a_sender_that_crowds_the_state_overflows_and_leaves_room() {
+    use crate::test_bench::record;
+    let limits = Limits { records: 4_000, ..Limits::default() };
+    let mut state = ThreatState::with_limits([1; 32], limits);
+    (0..5_000).for_each(|n| _ = state.take(record(n, 1, 1)).unwrap());
+    assert_eq!((state.len(), state.merged(), state.turned_away()), (3_001, 2_000, 0));
+    assert_eq!(state.iter().filter(|record| record.entity.is_crowd()).count(), 1);
+    let (other_sender, stored) = (record(9_000, 2, 1), record(9_001, 1, 1));
+    state.take(other_sender.clone()).unwrap();
+    state.restore(stored.clone(), 1).unwrap();
+    assert!(state.get(other_sender.id).is_some() && state.get(stored.id).is_some());
+}
+
 /// Records of few threats, which differ in every field. No two have one stamp.
 fn records(most: usize) -> impl Strategy<Value = Vec<Record>> {
     let one = (
