@@ -9,8 +9,8 @@ use detection::calibration::Budget;
 use node::explanation::{Depth, Explained};
 use node::findings::{Stored, parse_finding_id};
 use node::operations::ThreatView;
+use node::report::evidence::rules_json;
 use node::report::explanation::text;
-use node::report::story::steps;
 use node::summary::{with_story, with_story_json};
 use serde_json::json;
 use std::path::PathBuf;
@@ -68,21 +68,23 @@ async fn explain(it: &Arguments) -> Result<ExitCode> {
         );
     }
     let incident = findings.incident_of(record.id).await?;
-    let story = incident.as_ref().map(|(incident, examples)| (incident, steps(examples.iter())));
     if it.output == Output::Json {
-        let incident = story.map(|(incident, steps)| with_story_json(incident, &steps));
+        let incident = incident.map(|(incident, examples)| with_story_json(&incident, &examples));
         let threat = ThreatView::from(&record);
         let example =
             |e: &Explained| json!({ "verdict": Stored::from(&e.example), "models": e.models });
         let examples: Vec<_> = explained.iter().map(example).collect();
         print_json(&json!({
             "threat": threat, "examples": examples, "incident": incident, "missing": missing,
+            "matched_rules": rules_json(explained.iter().map(|one| &one.example)),
         }))?;
     } else {
         print(&text(&findings.whole(&record)?, &explained)?)?;
         // One that is alone in its incident was told above.
-        if let Some((incident, steps)) = story.filter(|(incident, _)| incident.threats.len() > 1) {
-            let told = with_story(incident, &steps, &style(true));
+        if let Some((incident, examples)) =
+            incident.filter(|(incident, _)| incident.threats.len() > 1)
+        {
+            let told = with_story(&incident, &examples, &style(true));
             print(&format!("\nIt is part of this incident:\n{told}"))?;
         }
     }

@@ -9,6 +9,7 @@ use clap::{ArgGroup, Args, Subcommand, ValueEnum};
 use node::findings::parse_finding_id;
 use node::membership::{Query, Record, Said, Status};
 use node::operations::{Findings, ThreatView};
+use node::report::evidence::rules_json;
 use node::report::words::number;
 use node::summary::{incident_json, incidents};
 use serde_json::json;
@@ -42,7 +43,7 @@ pub enum Threats {
     /// Show all details of a threat
     Show(Show),
     /// Group open threats into incidents: what happened, and what to do next
-    Incidents(Common),
+    Incidents(Incidents),
     /// Set status, assignee, classification or severity of a threat
     #[command(after_help = SET)]
     Set(Set),
@@ -121,6 +122,21 @@ pub struct List {
     /// Maximum number of threats
     #[arg(long, value_name = "N", default_value_t = 50)]
     limit: u32,
+    #[command(flatten)]
+    common: Common,
+}
+
+/// Incidents on a page of text.
+const PAGE: usize = 50;
+
+#[derive(Args)]
+pub struct Incidents {
+    /// Maximum number of incidents [default: 50 as text, all as JSON]
+    #[arg(long, value_name = "N")]
+    limit: Option<usize>,
+    /// Number of incidents to skip
+    #[arg(long, value_name = "N", default_value_t = 0)]
+    offset: usize,
     #[command(flatten)]
     common: Common,
 }
@@ -262,25 +278,41 @@ async fn list(it: &List) -> Result<ExitCode> {
 async fn show(it: &Show) -> Result<ExitCode> {
     let findings = it.common.place.open().await?;
     let (node, record) = findings.threat(&parse_finding_id(&it.id)?).await?;
+    let (examples, missing) = findings.examples(record.id).await?;
+    for name in missing {
+        eprintln!("watchfire: {name} did not answer; examples that it stores are missing");
+    }
     if it.common.output == Output::Json {
-        print_json(&json!(ThreatView::from(&record)))?;
+        let mut view = json!(ThreatView::from(&record));
+        view["matched_rules"] = rules_json(&examples);
+        print_json(&view)?;
     } else {
-        print(&format!("{}as seen by {node}\n", shown::whole(&record)))?;
+        print(&format!("{}as seen by {node}\n", shown::whole(&record, &examples)))?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-async fn show_incidents(it: &Common) -> Result<ExitCode> {
-    let (all, left_out) = it.place.open().await?.incidents().await?;
+async fn show_incidents(it: &Incidents) -> Result<ExitCode> {
+    let (all, left_out) = it.common.place.open().await?.incidents().await?;
     if left_out > 0 {
         eprintln!("watchfire: {} threats of the least severity are left out", number(left_out));
     }
-    if it.output == Output::Json {
-        print_json(&all.iter().map(incident_json).collect())?;
+    let is_json = it.common.output == Output::Json;
+    let limit = it.limit.unwrap_or(if is_json { usize::MAX } else { PAGE });
+    let from = it.offset.min(all.len());
+    let to = from.saturating_add(limit).min(all.len());
+    if is_json {
+        print_json(&all[from..to].iter().map(incident_json).collect())?;
     } else if all.is_empty() {
         print("no open threats\n")?;
     } else {
-        print(&incidents(&all, &style(true)))?;
+        let mut text = incidents(&all[from..to], &style(true));
+        if to - from < all.len() {
+            text += &format!("\n{} of {} incidents", to - from, number(all.len() as u64));
+            text +=
+                &if to < all.len() { format!("; next page: --offset {to}\n") } else { "\n".into() };
+        }
+        print(&text)?;
     }
     Ok(ExitCode::SUCCESS)
 }

@@ -2,6 +2,7 @@
 
 use crate::reading::Done;
 use crate::recorder::Kept;
+use crate::report::evidence::add_techniques;
 use crate::report::model::{
     Bucket, BundleReport, ClassReport, EntityReport, HiddenBy, HiddenReport, Histogram,
     LabelReport, MissingVoter, Outputs, Overload, QuarantineExample, RunReport, RunState, Scorer,
@@ -21,16 +22,13 @@ use learning::sample::FIRST_BUNDLE_ROWS;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{Counted, EventClass, HourCounts, Threat, Timestamp};
+use threat::{Counted, EventClass, Example, HourCounts, Incident, Threat, ThreatId, Timestamp};
 
 /// Entities that a report lists.
 const ENTITIES: usize = 20;
 
 /// Accounts at risk that a report lists.
 const ACCOUNTS: usize = 50;
-
-/// Incidents of one run; further ones are merged (see `detection::incidents`).
-pub const INCIDENTS: usize = 20;
 
 /// Everything that a report is made of.
 pub struct Story<'a> {
@@ -59,7 +57,7 @@ pub fn report(story: Story<'_>) -> RunReport {
     let Story { request, started, finished, elapsed, done, found, kept, bundle, held_back } = story;
     let mut tally = found.tally;
     let threats: Vec<Threat> = kept.threats.into_values().collect();
-    let incidents = incidents::group(&threats, &tally.names, INCIDENTS);
+    let incidents = incidents_of(&threats, &tally, &kept.examples);
     let seconds = elapsed.as_secs_f64();
     let mut shed = BTreeMap::new();
     for (why, datagrams) in done.iter().flat_map(|d| d.received.lost()) {
@@ -108,6 +106,20 @@ pub fn report(story: Story<'_>) -> RunReport {
         top_entities: top_entities(&mut tally),
         threats,
     }
+}
+
+/// Returns the incidents of a run, each with the techniques of all rules that matched.
+fn incidents_of(
+    threats: &[Threat],
+    tally: &Tally,
+    examples: &BTreeMap<ThreatId, Vec<Example>>,
+) -> Vec<Incident> {
+    let mut all = incidents::group(threats, &tally.names);
+    for incident in &mut all {
+        let own: Vec<_> = incident.threats.iter().filter_map(|id| examples.get(id)).collect();
+        add_techniques(incident, own.into_iter().flatten());
+    }
+    all
 }
 
 /// What comes after the hours of a run: of events, attacks and threats in all.

@@ -2,8 +2,15 @@
 
 use node::membership::{Record, Stamp};
 use node::operations::{classification, level, status, voters};
+use node::report::evidence::rule_name;
 use node::report::words::{cut, number, span, time, value, visible};
+use std::collections::BTreeSet;
 use std::fmt::Write as _;
+use threat::Example;
+use threat::evidence::matched_rules;
+
+/// Characters of an example.
+const EXAMPLE: usize = 200;
 
 /// Characters of an entity in a list.
 const ENTITY: usize = 28;
@@ -29,7 +36,7 @@ pub fn line(r: &Record) -> String {
 }
 
 /// All that is known of a threat.
-pub fn whole(r: &Record) -> String {
+pub fn whole(r: &Record, examples: &[Example]) -> String {
     let mut out = String::new();
     let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");
     let list = |texts: &mut dyn Iterator<Item = String>| texts.collect::<Vec<_>>().join(", ");
@@ -48,7 +55,15 @@ pub fn whole(r: &Record) -> String {
     row("voters", list(&mut voters(r).iter().map(|v| (*v).to_owned())));
     let targets = list(&mut r.targets.iter().map(|t| visible(t)));
     row("targets", format!("{targets} ({} in all)", number(r.targets.distinct())));
-    row("rules", list(&mut r.rules.iter().map(|t| visible(t))));
+    let matched = matched_rules(examples);
+    let titles: BTreeSet<_> = r.rules.iter().chain(matched.iter().map(|m| &m.hit.title)).collect();
+    row("rules", list(&mut titles.into_iter().map(|t| visible(t))));
+    for (n, rule) in matched.iter().enumerate() {
+        let name = format!("{}: {}", level(rule.hit.severity), rule_name(rule));
+        row(if n == 0 { "evidence" } else { "" }, name);
+        let summary = cut(&visible(&rule.example.summary), EXAMPLE);
+        row("", format!("  {} {summary}", time(rule.example.time)));
+    }
     let by = |stamp: Option<Stamp>| {
         stamp.map_or_else(String::new, |s| {
             format!(", since {} by node {}", time(s.wall), s.replica.node)

@@ -10,24 +10,19 @@
 //!    most active ones.
 //! 4. Other external entities are grouped by what they do and to whom: 1,600 scanners of one host
 //!    are one incident with 1,600 actors. What is merely unusual joins its entity's named deeds.
-//! 5. Several small incidents of one family, and whatever is over the limit, fold into one each.
+//!
+//! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
 //! Pure and independent of the threats' order. Titles and advice are in [`words`].
 
 mod words;
 
 use crate::tally::{Names, plain_name};
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use threat::entity::Entity;
 use threat::limits::THREAT_INDICATORS;
 use threat::{Host, Incident, Severity, Text, Threat, ThreatClass};
-
-/// Incidents of one run at most: what a person can read and act on in one sitting. Below
-/// [`FAMILIES`] times two it cannot be kept, since nothing is ever dropped.
-pub const MAX_INCIDENTS: usize = 20;
-
-/// Families of classes; a background incident holds one.
-pub const FAMILIES: usize = 6;
 
 /// An external entity reaching at least so many internal hosts is looked at by itself: fewer is
 /// what every host on the Internet sees.
@@ -38,12 +33,6 @@ const SWEEP_COUNT: u64 = 20;
 
 /// Sweeping entities named by themselves, the most active first: the others are listed as actors.
 const SWEEPERS_NAMED: usize = 5;
-
-/// An incident of fewer verdicts may go into the background.
-const SMALL_COUNT: u64 = 20;
-
-/// So many small incidents of one family make a background; fewer are read faster one by one.
-const BACKGROUND_MIN: usize = 4;
 
 /// Tactics on one host within an hour that together are more than an administrator's work, although
 /// each alone is of low severity.
@@ -108,8 +97,6 @@ enum Key {
     Sweep(Entity),
     /// Outsiders doing one kind of thing to one host (or to a host that the log does not name).
     Attack(Family, Option<Host>),
-    /// What is left over of a family; `loud` when it holds high severities.
-    Background { family: Family, loud: bool },
 }
 
 impl Key {
@@ -120,7 +107,6 @@ impl Key {
             Self::Sweep(e) => format!("sweep/{}/{e}", e.kind()),
             Self::Attack(f, Some(v)) => format!("attack/{}/{v}", f.name()),
             Self::Attack(f, None) => format!("attack/{}", f.name()),
-            Self::Background { family, loud } => format!("background/{}/{loud}", family.name()),
         }
     }
 }
@@ -233,6 +219,9 @@ fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
         _ => threat,
     };
     let family = Family::of(told.class);
+    if threat.entity.is_crowd() {
+        return Key::Attack(family, threat.entity.crowd_target());
+    }
     let guessed = matches!(threat.entity, Entity::User(_)) && family == Family::Credentials;
     if known.own.contains(&threat.entity) && !guessed {
         return Key::Own(threat.entity.clone());
@@ -283,7 +272,6 @@ fn assign(threats: &[Threat]) -> Vec<Group<'_>> {
 fn severity(key: &Key, threats: &[&Threat]) -> Severity {
     let most = threats.iter().map(|t| t.severity).max().unwrap_or_default();
     match key {
-        Key::Background { loud: false, .. } => most.min(Severity::Low),
         Key::Own(_) => {
             let named = threats.iter().filter(|t| t.class != ThreatClass::Anomaly);
             let (faint, clear): (Vec<&&Threat>, Vec<&&Threat>) =
@@ -322,77 +310,6 @@ fn join_hosts<'a>(groups: Vec<Group<'a>>, names: &Names) -> Vec<Group<'a>> {
     others
 }
 
-/// Where a group goes when it is folded.
-fn background(g: &Group<'_>) -> Key {
-    let class = words::main_threat(&g.threats).class;
-    let loud = severity(&g.key, &g.threats) >= Severity::High;
-    Key::Background { family: Family::of(class), loud }
-}
-
-/// Small enough to be background even when there is room.
-fn is_small(g: &Group<'_>) -> bool {
-    let count: u64 = g.threats.iter().map(|t| t.count).sum();
-    let most = match Family::of(words::main_threat(&g.threats).class) {
-        Family::Compromise => return false,
-        // One event is enough to tell that a host is being taken over.
-        Family::Intrusion => Severity::Low,
-        _ => Severity::Medium,
-    };
-    count < SMALL_COUNT && severity(&g.key, &g.threats) <= most
-}
-
-/// Merges groups by their background key.
-fn fold(groups: Vec<Group<'_>>) -> Vec<Group<'_>> {
-    let mut merged: BTreeMap<Key, Vec<&Threat>> = BTreeMap::new();
-    for g in groups {
-        merged.entry(background(&g)).or_default().extend(g.threats);
-    }
-    merged.into_iter().map(|(key, threats)| Group { key, threats }).collect()
-}
-
-/// Small incidents of a family that has many of them become one.
-fn fold_small(groups: Vec<Group<'_>>) -> Vec<Group<'_>> {
-    let mut small: BTreeMap<Key, usize> = BTreeMap::new();
-    for g in groups.iter().filter(|g| is_small(g)) {
-        *small.entry(background(g)).or_default() += 1;
-    }
-    let (fold_them, mut kept): (Vec<_>, Vec<_>) = groups.into_iter().partition(|g| {
-        is_small(g) && small.get(&background(g)).is_some_and(|&n| n >= BACKGROUND_MIN)
-    });
-    kept.extend(fold(fold_them));
-    kept
-}
-
-/// What is over the limit becomes background, the least grave first.
-fn fold_excess(mut groups: Vec<Group<'_>>, limit: usize) -> Vec<Group<'_>> {
-    if groups.len() <= limit {
-        return groups;
-    }
-    groups.sort_by_cached_key(|g| words::rank(&incident(g)));
-    // Background that exists already merges with what joins it.
-    let (mut rest, mut kept): (Vec<_>, Vec<_>) =
-        groups.into_iter().partition(|g| matches!(g.key, Key::Background { .. }));
-    let mut kinds: BTreeSet<Key> = rest.iter().map(background_or_own).collect();
-    while kept.len() + kinds.len() > limit {
-        let Some(last) = kept.pop() else { break };
-        kinds.insert(background(&last));
-        rest.push(last);
-    }
-    let mut merged: BTreeMap<Key, Vec<&Threat>> = BTreeMap::new();
-    for g in rest {
-        merged.entry(background_or_own(&g)).or_default().extend(g.threats);
-    }
-    kept.extend(merged.into_iter().map(|(key, threats)| Group { key, threats }));
-    kept
-}
-
-fn background_or_own(g: &Group<'_>) -> Key {
-    match &g.key {
-        Key::Background { .. } => g.key.clone(),
-        _ => background(g),
-    }
-}
-
 /// The incident of a group of at least one threat.
 fn incident(group: &Group<'_>) -> Incident {
     let ts = &group.threats;
@@ -405,7 +322,7 @@ fn incident(group: &Group<'_>) -> Incident {
     actors.sort_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(b.0)));
     let severity = severity(&group.key, ts);
     let techniques: BTreeSet<&Text> = ts.iter().filter_map(|t| t.technique.as_ref()).collect();
-    let mut ids: Vec<_> = ts.iter().map(|t| t.id).collect();
+    let mut ids: Vec<_> = ts.iter().map(|t| (Reverse(t.severity), t.id)).collect();
     ids.sort_unstable();
     let hash = blake3::hash(group.key.text().as_bytes()).to_hex();
     Incident {
@@ -423,7 +340,7 @@ fn incident(group: &Group<'_>) -> Incident {
         first_seen: ts.iter().map(|t| t.first_seen).min().unwrap_or_default(),
         last_seen: ts.iter().map(|t| t.last_seen).max().unwrap_or_default(),
         count: ts.iter().map(|t| t.count).sum(),
-        threats: ids,
+        threats: ids.into_iter().map(|(_, id)| id).collect(),
         actor_count: actors.len() as u64,
         advice: words::advice(group, main),
         actors: actors
@@ -441,17 +358,15 @@ fn compact_id(hash: &str) -> Text {
     id
 }
 
-/// The incidents of a run's threats, most severe first (severity, score, count, id), at most
-/// `limit` (usually [`MAX_INCIDENTS`]) of them. Each threat is in exactly one; counts add up.
-pub fn group(threats: &[Threat], names: &Names, limit: usize) -> Vec<Incident> {
-    let groups = fold_excess(fold_small(join_hosts(assign(threats), names)), limit);
-    let mut out: Vec<Incident> = groups.iter().map(incident).collect();
+/// The incidents of a run's threats, most severe first (severity, score, count, id). Each threat is
+/// in exactly one; counts add up.
+pub fn group(threats: &[Threat], names: &Names) -> Vec<Incident> {
+    let mut out = attacks(threats, names);
     out.sort_by_cached_key(words::rank);
     out
 }
 
-/// Each attack by itself, however many there are and however small: for who is told of them as they
-/// come, and must not miss one among others.
+/// Returns the incidents of [`group`], unsorted.
 pub fn attacks(threats: &[Threat], names: &Names) -> Vec<Incident> {
     join_hosts(assign(threats), names).iter().map(incident).collect()
 }

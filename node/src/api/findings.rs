@@ -8,6 +8,7 @@ use super::problem::Problem;
 use crate::explanation::Depth;
 use crate::findings::{FindingRef, Stored, parse_finding_id};
 use crate::operations::{ThreatView, changes};
+use crate::report::evidence::rules_json;
 use crate::summary::incident_json;
 use axum::Json;
 use axum::extract::{Path, Query, State};
@@ -152,7 +153,8 @@ pub async fn finding(
 /// Explain a finding
 ///
 /// Kept verdicts with the votes, the features that set them apart and how the models decided, as
-/// `watchfire explain --output json` prints them. `missing` has the nodes that do not answer.
+/// `watchfire explain --output json` prints them. `matched_rules` has every rule that matched, with
+/// its technique and its most severe example. `missing` has the nodes that do not answer.
 #[utoipa::path(
     get,
     path = "/api/v1/findings/{id}/explanation",
@@ -173,7 +175,10 @@ pub async fn explanation(
         .map(|one| json!({ "verdict": Stored::from(&one.example), "models": one.models }));
     let examples: Vec<Value> = examples.collect();
     let threat = ThreatView::from(&record);
-    Ok(Json(json!({ "threat": threat, "examples": examples, "missing": missing })))
+    let rules = rules_json(explained.iter().map(|one| &one.example));
+    Ok(Json(json!({
+        "threat": threat, "examples": examples, "matched_rules": rules, "missing": missing,
+    })))
 }
 
 /// Where the work stands.
@@ -361,18 +366,36 @@ pub async fn triage_many(
     Ok(Json(Done { changed: count - failed.len(), failed }))
 }
 
+/// Which part of the incidents is wanted.
+#[derive(Debug, Deserialize, IntoParams)]
+#[into_params(parameter_in = Query)]
+pub struct IncidentPage {
+    /// The maximum number of incidents; all by default.
+    limit: Option<u32>,
+    /// The number of incidents to skip.
+    offset: Option<u32>,
+}
+
 /// List incidents
 ///
 /// Open threats as stories for people, with what to do next, as `watchfire threats incidents
-/// --output json` prints them.
+/// --output json` prints them. The header `X-Total-Count` has the number on all pages, and
+/// `X-Findings-Omitted` the number of least severe findings beyond the 10,000 that are grouped.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents",
     tag = "findings",
+    params(IncidentPage),
     responses((status = 200, description = "The most severe first.", body = [Object])),
     extensions(("x-permission" = json!("*:read"))),
 )]
-pub async fn incidents(State(api): State<Arc<Shared>>) -> Result<Json<Vec<Value>>, Problem> {
-    let (all, _) = api.findings.incidents().await?;
-    Ok(Json(all.iter().map(incident_json).collect()))
+pub async fn incidents(
+    State(api): State<Arc<Shared>>,
+    Query(IncidentPage { limit, offset }): Query<IncidentPage>,
+) -> Result<impl IntoResponse, Problem> {
+    let (all, omitted) = api.findings.incidents().await?;
+    let page =
+        all.iter().skip(offset.unwrap_or(0) as usize).take(limit.unwrap_or(u32::MAX) as usize);
+    let counts = [("x-total-count", all.len() as u64), ("x-findings-omitted", omitted)];
+    Ok((AppendHeaders(counts), Json(page.map(incident_json).collect::<Vec<Value>>())))
 }

@@ -11,7 +11,7 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
 use cluster::replication::Record;
-use detection::incidents::{MAX_INCIDENTS, group};
+use detection::incidents::group;
 use detection::tally::Names;
 use regions::control_log::access::Caller;
 use serde::{Deserialize, Serialize};
@@ -120,10 +120,7 @@ impl Shared {
             events: piece.sent.counts.events,
             set_aside: piece.sent.counts.quarantined,
             threats: found.iter().map(ThreatView::from).collect(),
-            incidents: group(&threats, &Names::default(), MAX_INCIDENTS)
-                .iter()
-                .map(incident_json)
-                .collect(),
+            incidents: group(&threats, &Names::default()).iter().map(incident_json).collect(),
         }))
     }
 }

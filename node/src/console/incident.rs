@@ -1,7 +1,7 @@
 //! One finding with the incident that it is part of: why, when, with whom, and what to do.
 
 use super::board::Sorted;
-use super::look::{badge, clock, encoded, failed, icon, when};
+use super::look::{badge, clock, encoded, failed, icon, sev, when};
 use super::overview::link;
 use super::threats::{deeds, not_allowed, word};
 use super::{Ask, Part, Sheet};
@@ -9,6 +9,7 @@ use super::{reasons, responses};
 use crate::api::Shared;
 use crate::explanation::{Depth, Explained};
 use crate::operations::{Error, USUAL_DAYS, assignee, grouped};
+use crate::report::evidence::rule_name;
 use crate::report::words::{
     cut, duration, number, plural, severity_key, time, visible, visible_record,
 };
@@ -18,9 +19,11 @@ use futures_util::future::join_all;
 use maud::{Markup, html};
 use regions::roles::Resource;
 use regions::threats::Status;
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
+use threat::evidence::matched_rules;
 use threat::{Example, Incident, ThreatId, Timestamp, lock};
 
 /// Findings of an incident whose verdicts are told, the gravest first.
@@ -116,6 +119,7 @@ pub async fn page(api: &Shared, ask: &Ask, id: ThreatId) -> Sheet {
         head: head(&incident, &records, now),
         left: vec![
             why(all.first(), &incident),
+            rules(explained().map(|one| &one.example), &records),
             timeline(explained().map(|one| &one.example), &incident, now),
             raw(explained().map(|one| &one.example), incident.count, now),
         ],
@@ -222,6 +226,36 @@ fn reasons_of(one: &Explained) -> Markup {
     }
 }
 
+/// Lists every rule that matched in the incident, with its most severe example where one is loaded.
+fn rules<'a>(examples: impl Iterator<Item = &'a Example>, records: &[&Record]) -> Part {
+    let matched = matched_rules(examples);
+    let mut others = BTreeMap::new();
+    for record in records {
+        let titles = record.rules.iter();
+        for title in titles.filter(|title| matched.iter().all(|rule| rule.hit.title != **title)) {
+            others.entry(title).or_insert(record.id);
+        }
+    }
+    html! {
+        section.panel #matched aria-labelledby="matched-title" {
+            header {
+                h2 #matched-title { "Matched rules" }
+                span.soft.num { (matched.len() + others.len()) }
+            }
+            div.body { ul.rules {
+                @for rule in &matched { li {
+                    b { (rule_name(rule)) } " " (sev(rule.hit.severity))
+                    p.mono { (visible(&cut(&rule.example.summary, 240))) }
+                } }
+                @for (title, id) in &others {
+                    li { a href=(format!("/threats/{id}")) { (visible(title)) } }
+                }
+            } }
+        }
+    }
+    .into()
+}
+
 /// Steps that follow each other and tell the same.
 struct Step<'a> {
     first: &'a Example,
@@ -293,7 +327,11 @@ fn timeline<'a>(
 }
 
 fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timestamp) -> Part {
-    let all: Vec<&Example> = examples.filter(|example| !example.raw.is_empty()).collect();
+    let mut all: Vec<&Example> = examples.filter(|example| !example.raw.is_empty()).collect();
+    // One record for each rule comes first, so that repetitions cannot crowd out the rest.
+    let best: Vec<&Example> = matched_rules(all.clone()).iter().map(|rule| rule.example).collect();
+    let is_best = |example: &Example| best.iter().any(|best| std::ptr::eq(*best, example));
+    all.sort_by_key(|example| Reverse((is_best(example), example.verdict.severity)));
     let shown = all.len().min(RAW);
     html! {
         section.panel #raw aria-labelledby="raw-title" {

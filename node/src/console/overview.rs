@@ -6,7 +6,7 @@ use super::needs::{Need, needs};
 use super::pace::Rate;
 use super::plot::{self, Frame};
 use super::sources::Heard;
-use super::threats::word;
+use super::threats::{pages, word};
 use super::{Ask, Part, Sheet, changes};
 use crate::api::Shared;
 use crate::forecasting::Heard as Forecasts;
@@ -24,6 +24,9 @@ use threat::{Incident, Timestamp};
 /// Seconds after which it is told since when something is, not for how long.
 const LONG: f64 = 2.0 * 24.0 * 3_600.0;
 
+/// Incidents on a page.
+const INCIDENTS: usize = 20;
+
 /// Changes that are listed.
 const CHANGES: usize = 6;
 
@@ -31,7 +34,7 @@ const CHANGES: usize = 6;
 const HOURS: Frame = Frame { past: 24, next: 8, height: 110.0 };
 
 /// The page.
-pub async fn page(api: &Shared, _: &Ask) -> Sheet {
+pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
     let (sorted, survey, actors, health, outlooks) =
         tokio::join!(api.sorted(), api.survey(), api.actors(), api.health(), api.outlooks());
     let (now, wall) = (api.now(), api.wall());
@@ -53,7 +56,7 @@ pub async fn page(api: &Shared, _: &Ask) -> Sheet {
         },
         class: "overview",
         head: head(&needs, &sorted, &survey),
-        left: vec![queue(&needs), incidents(&sorted, wall, !in_cluster)],
+        left: vec![queue(&needs), incidents(ask, &sorted, wall, !in_cluster)],
         right,
     }
 }
@@ -187,7 +190,7 @@ fn queue(needs: &[Need]) -> Part {
     .into()
 }
 
-fn incidents(sorted: &Result<Arc<Sorted>, Error>, now: Timestamp, alone: bool) -> Part {
+fn incidents(ask: &Ask, sorted: &Result<Arc<Sorted>, Error>, now: Timestamp, alone: bool) -> Part {
     let body = match sorted {
         Err(error) => failed(Some(&error.to_string())),
         Ok(sorted) if sorted.incidents.is_empty() => {
@@ -197,7 +200,7 @@ fn incidents(sorted: &Result<Arc<Sorted>, Error>, now: Timestamp, alone: bool) -
             };
             empty("ok", "ok", "No open incidents", &more)
         }
-        Ok(sorted) => table(sorted, now, alone),
+        Ok(sorted) => table(ask, sorted, now, alone),
     };
     let count = sorted.as_ref().map_or(0, |sorted| sorted.incidents.len());
     html! {
@@ -214,8 +217,12 @@ fn incidents(sorted: &Result<Arc<Sorted>, Error>, now: Timestamp, alone: bool) -
     .into()
 }
 
-fn table(sorted: &Sorted, now: Timestamp, alone: bool) -> Markup {
-    let all = &sorted.incidents;
+fn table(ask: &Ask, sorted: &Sorted, now: Timestamp, alone: bool) -> Markup {
+    let count = sorted.incidents.len();
+    // Incidents may have been closed since the link to this page was made.
+    let last_page = count.saturating_sub(1) / INCIDENTS * INCIDENTS;
+    let from = ask.field("from").parse().unwrap_or(0).min(last_page);
+    let all = &sorted.incidents[from..count.min(from + INCIDENTS)];
     let lanes = Lanes::over(all.iter().map(|one| (one.first_seen, one.last_seen)), now);
     html! {
         div.scroll {
@@ -231,6 +238,7 @@ fn table(sorted: &Sorted, now: Timestamp, alone: bool) -> Markup {
                 }
             }
         }
+        (pages("/", from, INCIDENTS, count))
         @if sorted.left_out > 0 {
             p.none { (plural(sorted.left_out as u64, "finding", "findings"))
                 " that are less severe are in no incident." }

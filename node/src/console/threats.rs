@@ -228,7 +228,7 @@ fn table(
                 }
                 (bulk(ask, alone))
             }
-            (pages(ask, from, wanted.len()))
+            (pages(&with(ask, "", ""), from, ROWS, wanted.len()))
         }
     }
     .into()
@@ -343,22 +343,20 @@ pub fn not_allowed(ask: &Ask) -> Markup {
     html! { span.soft { "Your role " (ask.role) " may look; an analyst may change this." } }
 }
 
-fn pages(ask: &Ask, from: usize, all: usize) -> Markup {
-    let to = |from: usize| {
-        let base = with(ask, "", "");
-        let sign = if base.contains('?') { '&' } else { '?' };
-        format!("{base}{sign}from={from}")
-    };
+/// Returns the links between the pages of the list at `base`, which shows `rows` of `all`.
+pub fn pages(base: &str, from: usize, rows: usize, all: usize) -> Markup {
+    let sign = if base.contains('?') { '&' } else { '?' };
+    let to = |from: usize| format!("{base}{sign}from={from}");
     html! {
-        @if all > ROWS {
+        @if all > rows {
             footer.foot {
-                span { (number(from as u64 + 1)) " to " (number((from + ROWS).min(all) as u64))
+                span { (number(from as u64 + 1)) " to " (number((from + rows).min(all) as u64))
                     " of "
                     (number(all as u64)) }
                 span.acts {
-                    @if from > 0 { a href=(to(from.saturating_sub(ROWS))) rel="prev" { "Previous" }
+                    @if from > 0 { a href=(to(from.saturating_sub(rows))) rel="prev" { "Previous" }
                         }
-                    @if from + ROWS < all { a href=(to(from + ROWS)) rel="next" { "Next" } }
+                    @if from + rows < all { a href=(to(from + rows)) rel="next" { "Next" } }
                 }
             }
         }

@@ -8,10 +8,11 @@ use crate::explanation::{Depth, Explained, explain};
 use crate::findings::FindingRef;
 use crate::host::clock::{Clock as _, SystemClock};
 use crate::labels::{self, Change};
+use crate::report::evidence::add_techniques;
 use cluster::fabric::{Fabric, Lane};
 use cluster::replication::{Query, Rank, Record, Said};
 use detection::calibration::Budget;
-use detection::incidents::{MAX_INCIDENTS, group};
+use detection::incidents::group;
 use detection::tally::Names;
 use futures_util::future::join_all;
 use regions::clock::{Replica, Stamp};
@@ -25,6 +26,7 @@ use threat::entity::Entity;
 use threat::threats::Indicators;
 use threat::{Classification, Example, Incident, Label, Severity, Text, Threat, ThreatId};
 use tokio::task::JoinSet;
+use tokio::time::timeout;
 
 /// Threats of an incident whose verdicts tell its story, the gravest first.
 const TOLD: usize = 32;
@@ -37,6 +39,10 @@ const RANGE: u32 = 1_000;
 
 /// How long a node may take to explain a finding: each verdict takes a thousand scorings.
 const EXPLAIN_TIME: Duration = Duration::from_secs(30);
+
+/// How long a node may take to return stored examples. A node that is cut off must not delay a
+/// finding's details for long.
+const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Where findings are kept.
 pub enum Findings {
@@ -149,25 +155,38 @@ impl Findings {
         id: ThreatId,
     ) -> Result<Option<(Incident, Vec<Example>)>, Error> {
         let (all, _) = self.incidents().await?;
-        let Some(incident) = all.into_iter().find(|one| one.threats.contains(&id)) else {
+        let Some(mut incident) = all.into_iter().find(|one| one.threats.contains(&id)) else {
             return Ok(None);
         };
-        let (told, mut examples) = (incident.threats.iter().take(TOLD), Vec::new());
-        match self {
-            Self::State(store) => {
-                for id in told {
-                    examples.extend(store.view()?.examples(*id)?);
-                }
-            }
-            Self::Cluster(..) => {
-                let depth = Depth { budget: Budget::PerMillion(10.0), verify: false };
-                // At once: a node that is silent is waited for once.
-                for answer in join_all(told.map(|id| self.explain(*id, &depth))).await {
-                    examples.extend(answer?.0.into_iter().map(|one| one.example));
-                }
+        let mut examples = Vec::new();
+        // At once: a node that is silent is waited for once.
+        for answer in
+            join_all(incident.threats.iter().take(TOLD).map(|id| self.examples(*id))).await
+        {
+            examples.extend(answer?.0);
+        }
+        add_techniques(&mut incident, examples.iter());
+        Ok(Some((incident, examples)))
+    }
+
+    /// Returns the stored examples of a finding, and the names of the nodes that did not answer.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub async fn examples(&self, id: ThreatId) -> Result<(Vec<Example>, Vec<String>), Error> {
+        let cluster = match self {
+            Self::State(store) => return Ok((store.view()?.examples(id)?, Vec::new())),
+            Self::Cluster(cluster, _) => cluster,
+        };
+        let ask = |fabric, address| examples_at(fabric, address, id);
+        let (mut all, mut missing) = (Vec::new(), Vec::new());
+        for (name, answer) in cluster.each(ask).await? {
+            match answer {
+                Ok(examples) => all.extend(examples),
+                Err(_) => missing.push(name),
             }
         }
-        Ok(Some((incident, examples)))
+        Ok((all, missing))
     }
 
     /// The threats that analysts classified.
@@ -265,7 +284,7 @@ pub fn incidents<'a>(open: impl Iterator<Item = &'a Record>) -> Vec<Incident> {
 /// The stories that these threats make.
 pub fn grouped<'a>(records: impl Iterator<Item = &'a Record>) -> Vec<Incident> {
     let threats: Vec<_> = records.map(Record::threat).collect();
-    group(&threats, &Names::default(), MAX_INCIDENTS)
+    group(&threats, &Names::default())
 }
 
 /// Requests to a node that are under way at one time: they share its writes to the disk.
@@ -325,6 +344,29 @@ pub(super) async fn data(
     match decode_told(&answer).map_err(|e| unexpected(e.to_string()))? {
         DataResponse::Refused(reason) | DataResponse::Waits(reason) => Err(Error::Declined(reason)),
         response => Ok(response),
+    }
+}
+
+/// Returns the examples of a finding that the node at `address` stores.
+async fn examples_at(
+    fabric: Arc<Fabric>,
+    address: String,
+    id: ThreatId,
+) -> Result<Vec<Example>, Error> {
+    let answer =
+        timeout(EXAMPLES_TIMEOUT, data(&fabric, &address, &DataRequest::Examples(id))).await;
+    let answer = match answer.map_err(|late| Error::Unexpected(late.to_string()))? {
+        // Earlier releases give operators examples only with a full explanation.
+        Err(Error::Declined(_)) => {
+            let budget = Budget::PerMillion(10.0).to_string();
+            data(&fabric, &address, &DataRequest::Explain { id, budget, verify: false }).await
+        }
+        answer => answer,
+    };
+    match answer? {
+        DataResponse::Examples(examples) => Ok(examples),
+        DataResponse::Explained(all) => Ok(all.into_iter().map(|one| one.example).collect()),
+        other => unexpected(&other),
     }
 }
 

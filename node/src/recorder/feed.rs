@@ -52,7 +52,7 @@ impl Sink for Output {
 pub enum Reporting {
     /// Once for each threat, at the end of the run, whole.
     AtTheEnd,
-    /// When a threat is new, when it gets graver, and when its hour is over.
+    /// When a threat is new, when it gets graver or matches another rule, and when its hour is over.
     AsTheyCome,
 }
 
@@ -75,7 +75,8 @@ pub(super) const HOURS: usize = 100_000;
 #[derive(Debug)]
 pub struct Feed {
     reporting: Reporting,
-    reported: BTreeMap<ThreatId, Severity>,
+    /// The severity and the number of rules that each finding had when it was last seen.
+    reported: BTreeMap<ThreatId, (Severity, usize)>,
     kept: Kept,
 }
 
@@ -87,7 +88,7 @@ impl Feed {
 
     /// Goes on with threats that an earlier process reported.
     pub fn resume(&mut self, known: &[Threat]) {
-        self.reported.extend(known.iter().map(|t| (t.id, t.severity)));
+        self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.kept.len()))));
     }
 
     /// What was kept for a report, taken out.
@@ -112,10 +113,11 @@ impl Feed {
         }
         let mut all = Vec::new();
         for threat in &record.threats {
-            let before = reported.insert(threat.id, threat.severity);
+            let now = (threat.severity, threat.rules.kept.len());
+            let before = reported.insert(threat.id, now);
             if record.new.contains(&threat.id) {
                 all.push(change(threat, Activity::Create));
-            } else if before.is_none_or(|b| b < threat.severity) {
+            } else if before.is_none_or(|before| before < now) {
                 all.push(change(threat, Activity::Update));
             }
         }

@@ -1,5 +1,6 @@
 //! An explanation as text for a terminal.
 
+use super::evidence::rule_name;
 use super::words::{absence, abstention, number, time, value, visible};
 use crate::explanation::{Explained, Models};
 use crate::summary::lines::wrap;
@@ -7,6 +8,7 @@ use detection::counterfactual::{Change, Value};
 use detection::dossier::{Dossier, Verified};
 use detection::features::words;
 use std::fmt::{self, Write as _};
+use threat::evidence::matched_rules;
 use threat::{Ballot, Contribution, Example, Threat, VerdictSource, Vote};
 
 /// Characters of a line beside its indent.
@@ -21,7 +23,7 @@ const STEPS: usize = 12;
 /// None: a text takes all of it.
 pub fn text(threat: &Threat, explained: &[Explained]) -> Result<String, fmt::Error> {
     let mut out = String::new();
-    heading(&mut out, threat)?;
+    heading(&mut out, threat, explained)?;
     for (n, one) in explained.iter().enumerate() {
         let (all, what) = (number(threat.count), visible(&one.example.summary));
         writeln!(out, "\nExample {} of {all}: {what}", n + 1)?;
@@ -44,7 +46,7 @@ pub fn text(threat: &Threat, explained: &[Explained]) -> Result<String, fmt::Err
     Ok(out)
 }
 
-fn heading(out: &mut String, threat: &Threat) -> fmt::Result {
+fn heading(out: &mut String, threat: &Threat, explained: &[Explained]) -> fmt::Result {
     let technique = threat.technique.as_deref().unwrap_or("no technique");
     let (class, entity) = (threat.class.title(), visible(&threat.entity.to_string()));
     writeln!(out, "{class} by {entity} ({technique})")?;
@@ -56,10 +58,16 @@ fn heading(out: &mut String, threat: &Threat) -> fmt::Result {
         time(threat.first_seen),
         time(threat.last_seen)
     )?;
-    for (rule, count) in threat.rules.top() {
+    let matched = matched_rules(explained.iter().map(|one| &one.example));
+    let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
+    // Earlier releases kept no example of some rules.
+    let titles = threat.rules.kept.keys();
+    let others = titles.filter(|title| matched.iter().all(|rule| rule.hit.title != **title));
+    for (title, name) in named.chain(others.map(|title| (title, visible(title)))) {
         // The threats of a cluster have no counts of single rules.
-        let times = if count > 1 { format!(" ({})", number(count)) } else { String::new() };
-        writeln!(out, "  rule: {}{times}", visible(rule))?;
+        let count = threat.rules.kept.get(title).filter(|count| **count > 1);
+        let times = count.map_or(String::new(), |count| format!(", {} events", number(*count)));
+        writeln!(out, "  rule: {name}{times}")?;
     }
     Ok(())
 }

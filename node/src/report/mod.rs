@@ -7,6 +7,7 @@
 pub mod accounts;
 pub mod digest;
 pub mod evaluation;
+pub mod evidence;
 pub mod explanation;
 pub mod forecasts;
 mod html;

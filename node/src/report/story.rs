@@ -2,6 +2,7 @@
 //! of it.
 
 use super::RunReport;
+use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use threat::{Example, Incident, Severity, Timestamp};
 
@@ -20,10 +21,18 @@ pub struct Step<'r> {
 
 /// The steps of an incident of a run.
 pub fn story<'r>(report: &'r RunReport, incident: &Incident) -> Vec<Step<'r>> {
-    steps(incident.threats.iter().filter_map(|id| report.examples.get(id)).flatten())
+    steps(examples(report, incident))
 }
 
-/// The steps that these verdicts of an incident tell, each rule once, where it matched first; none
+/// Returns the examples of all findings of an incident of a run.
+pub fn examples<'r>(
+    report: &'r RunReport,
+    incident: &Incident,
+) -> impl Iterator<Item = &'r Example> {
+    incident.threats.iter().filter_map(|id| report.examples.get(id)).flatten()
+}
+
+/// The steps that these verdicts of an incident tell, each rule once, at its most severe; none
 /// where it is of one kind, which its title tells.
 pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<Step<'r>> {
     let mut steps: Vec<Step<'r>> = examples
@@ -37,9 +46,10 @@ pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<Step<'r>> {
             }
         })
         .collect();
-    steps.sort_by(|a, b| a.time.cmp(&b.time).then(a.what.cmp(b.what)));
+    steps.sort_by_key(|step| (Reverse(step.severity), step.time, step.what));
     let mut told = BTreeSet::new();
     steps.retain(|step| told.insert(step.rule.unwrap_or(step.what)));
+    steps.sort_by_key(|step| (step.time, step.what));
     let kinds: BTreeSet<Option<&str>> = steps.iter().map(|step| step.rule).collect();
     if kinds.len() > 1 { steps } else { Vec::new() }
 }

@@ -3,11 +3,13 @@
 use super::lines::Page;
 use super::{Style, at};
 use crate::report::RunReport;
-use crate::report::story::{Step, story};
+use crate::report::evidence::{rule_name, rules_json};
+use crate::report::story::{Step, examples, steps};
 use crate::report::words::{self, number, plural, span, visible};
 use serde_json::{Value, json};
 use std::cmp::Reverse;
-use threat::Incident;
+use threat::evidence::matched_rules;
+use threat::{Example, Incident, Severity};
 
 /// Findings of an incident that are named, to be explained or labelled.
 const FINDINGS: usize = 5;
@@ -17,6 +19,33 @@ const STEPS: usize = 8;
 
 /// Characters of a step.
 const STEP_CHARS: usize = 160;
+
+/// Incidents of a run that are shown in full.
+pub const INCIDENTS_SHOWN: usize = 20;
+
+/// Incidents after those that get one line each; the others are counted.
+const INCIDENTS_LISTED: usize = 200;
+
+/// Shows the incidents of a run: the most severe in full, then one line each.
+pub(super) fn show_run(page: &mut Page, report: &RunReport) {
+    let mut all = report.incidents.iter();
+    for incident in all.by_ref().take(INCIDENTS_SHOWN) {
+        page.blank();
+        show_incident(page, incident);
+        show_story(page, &examples(report, incident).collect::<Vec<_>>());
+    }
+    if all.len() == 0 {
+        return;
+    }
+    page.blank();
+    for incident in all.by_ref().take(INCIDENTS_LISTED) {
+        page.severity(incident.severity, &visible(&incident.title));
+    }
+    if all.len() > 0 {
+        page.plain(&format!("and {}", plural(all.len() as u64, "more incident", "more incidents")));
+    }
+    page.plain("--json and --report have the details of every incident");
+}
 
 /// Incidents alone, with a line end after each line.
 pub fn incidents(all: &[Incident], style: &Style) -> String {
@@ -33,7 +62,7 @@ pub fn incidents(all: &[Incident], style: &Style) -> String {
     page.finish()
 }
 
-pub(super) fn show_incident(page: &mut Page, i: &Incident) {
+fn show_incident(page: &mut Page, i: &Incident) {
     page.severity(i.severity, &visible(&i.title));
     let mut who: Vec<String> =
         i.actors.iter().take(3).map(|(a, n)| format!("{} ({})", visible(a), number(*n))).collect();
@@ -61,41 +90,57 @@ pub(super) fn show_incident(page: &mut Page, i: &Incident) {
     page.field("next", &i.advice);
 }
 
-/// What led to what, in the order of time: the gravest steps where there are many.
-pub(super) fn show_story(page: &mut Page, steps: &[Step<'_>]) {
+/// Shows the most severe steps in order of time, then every other rule that matched.
+fn show_story(page: &mut Page, examples: &[&Example]) {
+    let steps = steps(examples.iter().copied());
     let mut gravest: Vec<&Step<'_>> = steps.iter().collect();
     gravest.sort_by_key(|step| (Reverse(step.severity), step.time));
     gravest.truncate(STEPS);
     gravest.sort_by_key(|step| step.time);
-    for (n, step) in gravest.into_iter().enumerate() {
+    for (n, step) in gravest.iter().enumerate() {
         let what: String = visible(step.what).chars().take(STEP_CHARS).collect();
         let rule = step.rule.map_or(String::new(), |rule| format!("{}: ", visible(rule)));
         let name = if n == 0 { "story" } else { "" };
         page.field(name, &format!("{} {rule}{what}", words::time(step.time)));
     }
+    let mut rules = matched_rules(examples.iter().copied());
+    // Informational rules only feed correlations, and a single rule adds little to the title.
+    rules.retain(|rule| rule.hit.severity >= Severity::Low);
+    if rules.len() > 1 {
+        rules.retain(|rule| gravest.iter().all(|step| step.rule != Some(rule.hit.title.as_str())));
+        let name = if gravest.is_empty() { "rules" } else { "also" };
+        if !rules.is_empty() {
+            page.field(name, &rules.iter().map(rule_name).collect::<Vec<_>>().join(" · "));
+        }
+    }
 }
 
 /// An incident with its story, with a line end after each line.
-pub fn with_story(incident: &Incident, steps: &[Step<'_>], style: &Style) -> String {
+pub fn with_story(incident: &Incident, examples: &[Example], style: &Style) -> String {
     let mut page = Page::new(style);
     show_incident(&mut page, incident);
-    show_story(&mut page, steps);
+    show_story(&mut page, &examples.iter().collect::<Vec<_>>());
     page.finish()
 }
 
 /// An incident of a run for scripts, with its story.
 pub(super) fn told_json(report: &RunReport, incident: &Incident) -> Value {
-    with_story_json(incident, &story(report, incident))
+    with_story_json(incident, examples(report, incident))
 }
 
-/// An incident for scripts, with its story.
-pub fn with_story_json(incident: &Incident, steps: &[Step<'_>]) -> Value {
+/// An incident for scripts, with its story and every rule that matched.
+pub fn with_story_json<'a>(
+    incident: &Incident,
+    examples: impl IntoIterator<Item = &'a Example>,
+) -> Value {
+    let examples: Vec<&Example> = examples.into_iter().collect();
     let mut told = incident_json(incident);
     let step = |s: &Step<'_>| {
         let (time, severity) = (at(s.time), s.severity.name());
         json!({ "time": time, "severity": severity, "rule": s.rule, "what": s.what })
     };
-    told["story"] = steps.iter().map(step).collect();
+    told["story"] = steps(examples.iter().copied()).iter().map(step).collect();
+    told["matched_rules"] = rules_json(examples);
     told
 }
 

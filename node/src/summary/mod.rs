@@ -11,21 +11,16 @@ use crate::report::RunReport;
 use crate::report::accounts::{advice, factors};
 use crate::report::digest;
 use crate::report::model::{MissingVoter, RunState, SourceReport};
-use crate::report::story::story;
 use crate::report::words::{self, absence, number, percent, plural, span, time, visible};
 use detection::tally::{NewDevice, RiskLevel};
-pub use incidents::{incident_json, incidents, with_story, with_story_json};
-use incidents::{show_incident, show_story, told_json};
+pub use incidents::{INCIDENTS_SHOWN, incident_json, incidents, with_story, with_story_json};
+use incidents::{show_run, told_json};
 use lines::Page;
 use serde_json::{Value, json};
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use threat::verdict::Absence;
 use threat::{EventClass, Timestamp};
-
-/// Incidents shown in full; the others are counted. A run yields at most so many, a merged one
-/// more.
-pub const INCIDENTS_SHOWN: usize = 20;
 
 /// Accounts at high risk that are named; the others are counted.
 const ACCOUNTS_SHOWN: usize = 3;
@@ -53,19 +48,7 @@ pub fn text(report: &RunReport, style: &Style) -> String {
     let mut page = Page::new(style);
     page.heading(&report.sentence());
     page.plain(&facts(report));
-    for incident in report.incidents.iter().take(INCIDENTS_SHOWN) {
-        page.blank();
-        show_incident(&mut page, incident);
-        show_story(&mut page, &story(report, incident));
-    }
-    let more = report.incidents.len().saturating_sub(INCIDENTS_SHOWN) as u64;
-    if more > 0 {
-        page.blank();
-        page.plain(&format!(
-            "{} not shown here",
-            plural(more, "further incident", "further incidents")
-        ));
-    }
+    show_run(&mut page, report);
     page.blank();
     state(&mut page, report);
     sources(&mut page, report);
@@ -299,10 +282,6 @@ fn drifts(page: &mut Page, r: &RunReport) {
 fn load(page: &mut Page, r: &RunReport) {
     for (why, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
         page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(why)));
-    }
-    if r.overload.threats_turned_away > 0 {
-        let n = plural(r.overload.threats_turned_away, "finding", "findings");
-        page.note("Limit", &format!("{n} over the limit were counted but not kept"));
     }
     for (kind, count) in r.lost() {
         page.note("Limit", &format!("{}: {}; {}", kind.what(), number(count), kind.advice()));

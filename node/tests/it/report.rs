@@ -38,7 +38,7 @@ fn hostile() -> RunReport {
     e.contributions[1].value = Some(f32::INFINITY);
     r.examples.insert(t.id, vec![e]);
     r.threats.push(t);
-    r.incidents = detection::incidents::group(&r.threats, &Default::default(), 20);
+    r.incidents = detection::incidents::group(&r.threats, &Default::default());
     r.command.push(EVIL.into());
     r.sources[0].name = EVIL.into();
     r.sources[0].format = EVIL.into();
@@ -114,7 +114,6 @@ fn ten_thousand_findings_stay_under_eight_megabytes_and_are_all_listed() {
     for t in &r.threats {
         assert!(listed.contains(&t.id.to_string()[..12]), "{}", t.id);
     }
-    assert!(r.incidents.len() <= detection::incidents::MAX_INCIDENTS);
     for i in &r.incidents {
         assert!(html.contains(&*i.id));
     }

@@ -56,7 +56,7 @@ fn many_scanners_of_one_host_are_one_incident() {
             threat(&who, ThreatClass::Scan, &["192.168.1.194:23/tcp"], 5 + u64::from(i == 7) * 100)
         })
         .collect();
-    let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
+    let incidents = group(&threats, &Names::default());
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].actor_count, 1_600);
     assert_eq!(incidents[0].actors[0], ("203.0.7.9".into(), 105));
@@ -75,7 +75,7 @@ fn an_infected_host_is_one_story_with_raised_severity() {
         // The controller itself was flagged too: part of the same story.
         threat("198.51.100.7", ThreatClass::CommandAndControl, &["192.168.1.116:4000/tcp"], 3),
     ];
-    let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
+    let incidents = group(&threats, &Names::default());
     assert_eq!(incidents.len(), 1);
     let i = &incidents[0];
     assert_eq!(
@@ -102,27 +102,27 @@ fn what_a_host_tells_of_itself_is_one_story_with_what_a_sensor_saw() {
         threat("10.1.2.3", CommandAndControl, &["198.51.100.7:443/tcp"], 60),
     ];
     let mut names = Names::default();
-    let apart = group(&threats, &names, MAX_INCIDENTS);
+    let apart = group(&threats, &names);
     assert_eq!(apart.len(), 2);
     assert_eq!(apart[0].title, format!("Host {host}: credential theft, discovery"));
     assert_eq!(apart[0].severity, Severity::High, "one clear tactic, and a faint one");
     names.tell(&Host::parse("10.1.2.3"), "WS1");
-    let joined = group(&threats, &names, MAX_INCIDENTS);
+    let joined = group(&threats, &names);
     assert_eq!(joined.len(), 1);
     assert_eq!((joined[0].severity, joined[0].threats.len()), (Severity::Critical, 3));
 
     // An administrator does this and that; hardly all of it within one log.
     threats = [Discovery, Execution, Persistence].map(|c| told(host, c, Severity::Low)).to_vec();
-    assert_eq!(group(&threats, &names, MAX_INCIDENTS)[0].severity, Severity::Low);
+    assert_eq!(group(&threats, &names)[0].severity, Severity::Low);
     threats.push(told(host, CredentialTheft, Severity::Low));
-    assert_eq!(group(&threats, &names, MAX_INCIDENTS)[0].severity, Severity::Medium);
+    assert_eq!(group(&threats, &names)[0].severity, Severity::Medium);
 }
 
 #[test]
 fn an_outsider_alone_does_not_make_a_host_look_infected() {
     let class = ThreatClass::CommandAndControl;
     let only = [threat("198.51.100.7", class, &["192.168.1.116:4000/tcp"], 30)];
-    let incidents = group(&only, &Names::default(), MAX_INCIDENTS);
+    let incidents = group(&only, &Names::default());
     assert_eq!(incidents.len(), 1);
     assert_eq!(
         incidents[0].title,
@@ -135,7 +135,7 @@ fn an_infected_host_with_a_public_address_is_one_story() {
     let class = ThreatClass::CommandAndControl;
     let far = ["203.0.113.5:443/tcp", "203.0.113.6:443/tcp", "203.0.113.7:443/tcp"];
     let threats = far.map(|end| threat("198.51.100.7", class, &[end], 30));
-    let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
+    let incidents = group(&threats, &Names::default());
     assert_eq!(incidents.len(), 1);
     assert_eq!(incidents[0].title, "Host 198.51.100.7 looks infected: command and control");
 }
@@ -145,9 +145,7 @@ fn capped_targets_are_a_lower_bound() {
     let mut t =
         threat("192.168.1.77", ThreatClass::Scan, &["10.0.0.1:1/tcp", "10.0.0.2:1/tcp"], 50);
     t.targets.turned_away = 400;
-    let title = |t: &Threat| {
-        group(std::slice::from_ref(t), &Names::default(), MAX_INCIDENTS)[0].title.clone()
-    };
+    let title = |t: &Threat| group(std::slice::from_ref(t), &Names::default())[0].title.clone();
     assert_eq!(title(&t), "Host 192.168.1.77 scans at least 2 hosts");
     t.targets.kept.retain(|target, _| target.starts_with("10.0.0.1"));
     assert_eq!(title(&t), "Host 192.168.1.77 scans ports of 10.0.0.1");
@@ -163,8 +161,8 @@ fn a_hundred_thousand_threats_are_grouped_without_quadratic_work() {
             t
         })
         .collect();
-    let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
-    assert_eq!(incidents.len(), MAX_INCIDENTS);
+    let incidents = group(&threats, &Names::default());
+    assert_eq!(incidents.len(), threats.len());
     assert_eq!(incidents.iter().map(|i| i.threats.len()).sum::<usize>(), threats.len());
 }
 
@@ -188,8 +186,7 @@ fn guessers_sweepers_and_insiders_are_told_apart() {
         50,
     ));
     threats.push(threat("user:eve", ThreatClass::InsiderMisuse, &[], 30));
-    let titles: Vec<_> =
-        group(&threats, &Names::default(), MAX_INCIDENTS).into_iter().map(|i| i.title).collect();
+    let titles: Vec<_> = group(&threats, &Names::default()).into_iter().map(|i| i.title).collect();
     let has = |t: &str| assert!(titles.iter().any(|x| x.starts_with(t)), "{t}: {titles:?}");
     assert_eq!(titles.len(), 4);
     has("240 hosts guess SSH credentials on 192.168.1.5 (most active: 203.0.113.0, ");
@@ -202,27 +199,32 @@ fn guessers_sweepers_and_insiders_are_told_apart() {
 fn guessed_accounts_of_a_log_without_addresses_are_one_incident() {
     let threats: Vec<_> =
         (0..500).map(|i| threat(&format!("user:u{i}"), ThreatClass::BruteForce, &[], 2)).collect();
-    let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
+    let incidents = group(&threats, &Names::default());
     assert_eq!(incidents.len(), 1);
     assert!(incidents[0].title.starts_with("Credentials of 500 accounts are guessed"));
 }
 
 #[test]
-fn small_leftovers_become_background_and_grave_ones_never_lose_their_severity() {
-    let mut threats: Vec<_> = (0..60)
-        .map(|i| threat(&format!("10.0.0.{i}"), ThreatClass::Anomaly, &["192.0.2.1:80/tcp"], 3))
-        .collect();
-    let quiet = group(&threats, &Names::default(), MAX_INCIDENTS);
-    assert_eq!(quiet.len(), 1);
-    assert_eq!(quiet[0].severity, Severity::Low);
-    assert!(quiet[0].title.starts_with("Background: 60 hosts behave unusually"));
-    for t in &mut threats {
-        t.severity = Severity::High;
+fn unrelated_hosts_keep_their_own_incidents_and_severities() {
+    for severity in Severity::ALL {
+        let host =
+            |i| threat(&format!("10.0.0.{i}"), ThreatClass::Anomaly, &["192.0.2.1:80/tcp"], 3);
+        let threats: Vec<_> = (0..60).map(|i| Threat { severity, ..host(i) }).collect();
+        let incidents = group(&threats, &Names::default());
+        assert_eq!(incidents.len(), 60);
+        assert!(incidents.iter().all(|incident| incident.severity == severity));
     }
-    let grave = group(&threats, &Names::default(), MAX_INCIDENTS);
-    assert_eq!(grave.len(), MAX_INCIDENTS);
-    assert!(grave.iter().all(|i| i.severity == Severity::High));
-    assert_eq!(grave.iter().filter(|i| i.title.starts_with("Further")).count(), 1);
+}
+
+#[test]
+fn a_flood_joins_the_named_attackers_of_its_target() {
+    let named = threat("203.0.113.7", ThreatClass::Scan, &["10.0.0.80:443/tcp"], 30);
+    let entity = Entity::crowd(Some(&Host::parse("10.0.0.80")));
+    let flood = Threat { id: ThreatId::of(&entity, named.class, 7), entity, ..named.clone() };
+    let incidents = group(&[named, flood], &Names::default());
+    let found: Vec<_> =
+        incidents.iter().map(|i| (i.title.as_str(), i.entity.to_string())).collect();
+    assert_eq!(found, [("Many sources scan 10.0.0.80", "10.0.0.80".to_owned())]);
 }
 
 fn any_threats() -> impl Strategy<Value = Vec<Threat>> {
@@ -248,8 +250,7 @@ fn any_threats() -> impl Strategy<Value = Vec<Threat>> {
 proptest! {
     #[test]
     fn every_threat_is_in_exactly_one_incident(threats in any_threats()) {
-        let incidents = group(&threats, &Names::default(), MAX_INCIDENTS);
-        prop_assert!(incidents.len() <= MAX_INCIDENTS);
+        let incidents = group(&threats, &Names::default());
         let mut seen: Vec<_> = incidents.iter().flat_map(|i| i.threats.clone()).collect();
         seen.sort_unstable();
         let mut all: Vec<_> = threats.iter().map(|t| t.id).collect();
@@ -263,11 +264,11 @@ proptest! {
     }
 
     #[test]
-    fn order_of_threats_does_not_matter(threats in any_threats(), seed: u64, limit in 12usize..30) {
+    fn order_of_threats_does_not_matter(threats in any_threats(), seed: u64) {
         let mut shuffled = threats.clone();
         threat::entropy::Rng::new(seed).shuffle(&mut shuffled);
         let names = Names::default();
-        prop_assert_eq!(group(&threats, &names, limit), group(&shuffled, &names, limit));
+        prop_assert_eq!(group(&threats, &names), group(&shuffled, &names));
     }
 
     #[test]

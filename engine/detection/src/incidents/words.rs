@@ -241,15 +241,16 @@ pub(super) fn title(group: &Group<'_>, actors: &[(&Entity, u64)]) -> String {
             let on = victim.as_ref().map_or(String::new(), |v| format!(" on {v}"));
             format!("Credentials of {of} are guessed{on}{}", most_active(actors))
         }
+        Key::Attack(family, victim) if actors.iter().any(|a| a.0.is_crowd()) => {
+            let (verb, to) = deed(*family, true, ts);
+            let whom = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
+            let named: Vec<_> = actors.iter().filter(|a| !a.0.is_crowd()).copied().collect();
+            format!("Many sources {verb}{whom}{}", most_active(&named))
+        }
         Key::Attack(family, victim) => {
             let (verb, to) = deed(*family, many, ts);
             let whom = victim.as_ref().map_or(String::new(), |v: &Host| format!("{to}{v}"));
             format!("{} {verb}{whom}{}", crowd(actors), most_active(actors))
-        }
-        Key::Background { family, loud } => {
-            let (verb, _) = deed(*family, many, ts);
-            let what = if *loud { "Further" } else { "Background" };
-            format!("{what}: {} {verb}{}", crowd(actors), most_active(actors))
         }
     }
 }
@@ -290,16 +291,15 @@ const fn on_host(tactic: ThreatClass) -> &'static str {
 
 /// What to do next, concretely.
 pub(super) fn advice(group: &Group<'_>, main: &Threat) -> String {
-    if let Key::Background { loud: false, .. } = group.key {
-        return "Nothing to do now. Look through the list when there is time, and tune or suppress \
-                what you know."
-            .to_owned();
-    }
     let inside = match &group.key {
         Key::Own(e) => Some(e),
         _ => None,
     };
     match (main.class, inside) {
+        (ThreatClass::Scan, None) if main.entity.crowd_target().is_some() => {
+            "Check that the target still answers and exposes only what it should. The sources may \
+             be forged, so rate-limit or filter upstream instead of blocking them one by one."
+        }
         (ThreatClass::Scan, Some(_)) => {
             "Find the process that scans on this host; unless it is your own scanner, take the \
              host off the network and look for what came before."

@@ -47,10 +47,10 @@ pub(super) fn section(r: &RunReport) -> Markup {
     }
 }
 
-/// The findings shown in full: the most severe of every incident, then by rank.
+/// The findings shown in full: the most severe of each leading incident, then by rank.
 fn chosen(r: &RunReport, ranked: &[&Threat]) -> BTreeSet<ThreatId> {
     let mut full: BTreeSet<ThreatId> = BTreeSet::new();
-    for incident in &r.incidents {
+    for incident in r.incidents.iter().take(FULL_FINDINGS / 2) {
         let members: BTreeSet<ThreatId> = incident.threats.iter().copied().collect();
         full.extend(ranked.iter().find(|t| members.contains(&t.id)).map(|t| t.id));
     }

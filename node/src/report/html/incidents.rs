@@ -17,6 +17,9 @@ const LINKS: usize = 3;
 /// A longer story is folded until somebody wants to read it.
 const STEPS_OPEN: usize = 12;
 
+/// Incidents that get a card, of about 3 kB; the others get one line each.
+const CARDS: usize = 200;
+
 /// A severity as a word on its colour.
 pub(super) fn badge(s: Severity) -> Markup {
     html! { span class=(format!("badge {}", severity_key(s))) { (s.name()) } }
@@ -49,7 +52,19 @@ pub(super) fn section(r: &RunReport) -> Markup {
             @if r.incidents.is_empty() {
                 p.empty { (nothing(r)) }
             }
-            @for i in &r.incidents { (card(r, i, &threats)) }
+            @for i in r.incidents.iter().take(CARDS) { (card(r, i, &threats)) }
+            @if let Some(rest) = r.incidents.get(CARDS..).filter(|rest| !rest.is_empty()) {
+                details.more-findings {
+                    summary { (plural(rest.len() as u64, "more incident", "more incidents")) }
+                    ul { @for i in rest { li id=(t(&i.id)) {
+                        (badge(i.severity)) " "
+                        @match i.threats.first() {
+                            Some(id) => { a href=(format!("#{}", anchor(*id))) { (t(&i.title)) } }
+                            None => { (t(&i.title)) }
+                        }
+                    } } }
+                }
+            }
         }
     }
 }

@@ -281,10 +281,6 @@ fn overload(r: &RunReport) -> Markup {
             dt { "Forgotten" } dd { "state of " (plural(o.evicted, "entity", "entities"))
                 " over the limit" }
         }
-        @if o.threats_turned_away > 0 {
-            dt { "Not kept" } dd { (plural(o.threats_turned_away, "finding", "findings"))
-                " over the limit" }
-        }
     }
 }
 

@@ -177,11 +177,7 @@ fn frame(threats: Vec<Threat>, events: u64) -> RunReport {
             by_severity,
             ..VerdictCounts::default()
         },
-        incidents: detection::incidents::group(
-            &threats,
-            &Default::default(),
-            detection::incidents::MAX_INCIDENTS,
-        ),
+        incidents: detection::incidents::group(&threats, &Default::default()),
         threats,
         ..RunReport::default()
     }

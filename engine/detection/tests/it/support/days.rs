@@ -4,7 +4,7 @@
 use detection::calibration::Budget;
 use detection::engine::Engine;
 use detection::features::{Limits, Surroundings};
-use detection::incidents::{MAX_INCIDENTS, group};
+use detection::incidents::group;
 use detection::judgement::{Judged, Judgement};
 use detection::rules::RuleSet;
 use flow::order::{Order, ROOM_BYTES};
@@ -82,7 +82,7 @@ impl Judge {
 
     fn told(&self, labels: &[Label]) -> Told {
         let threats: Vec<Threat> = self.judgement.folder.open().cloned().collect();
-        let incidents = group(&threats, &self.judgement.tally.names, MAX_INCIDENTS);
+        let incidents = group(&threats, &self.judgement.tally.names);
         Told { events: self.events, incidents, threats, labels: labels.to_vec() }
     }
 
