@@ -12,9 +12,10 @@ use std::path::PathBuf;
 pub struct Common {
     /// Operator's configuration: addresses of some nodes, and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(global = true)]
     pub cluster: PathBuf,
     /// Output format
-    #[arg(long, value_enum, default_value_t = Output::Text)]
+    #[arg(long, global = true, value_enum, default_value_t = Output::Text)]
     pub output: Output,
 }
 

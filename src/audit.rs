@@ -27,7 +27,7 @@ Examples:
 Exit codes: 0 done, 1 failed, 4 not verified.";
 
 #[derive(Args)]
-#[command(after_help = AFTER, args_conflicts_with_subcommands = true)]
+#[command(after_help = AFTER)]
 pub struct Arguments {
     #[command(subcommand)]
     what: Option<What>,
