@@ -137,6 +137,10 @@ pub fn set(files: &[PathBuf], states: &[PathBuf]) -> Result<Set> {
         let name = path.file_stem().map_or("-".into(), |stem| stem.to_string_lossy());
         builder.list(&name);
         let account = read(path, &mut |indicator| builder.add(indicator))?;
+        // Not an error here: a feed that is empty today must not keep a node from starting.
+        if account.total() == 0 {
+            eprintln!("watchfire: {} has no usable indicator", path.display());
+        }
         let left_out = left_out(&account);
         if !left_out.is_empty() {
             eprint!("watchfire: indicators of {}:\n{left_out}", path.display());

@@ -8,6 +8,9 @@ const MEMBERS: usize = 8;
 /// Characters of a member's name that are shown: a path on one line.
 const NAME: usize = 120;
 
+/// The error for more zero bytes than the reader tolerates.
+pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be damaged";
+
 /// What became of what is no text, shared by all that read one source.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes(Arc<Mutex<Counts>>);
@@ -15,6 +18,7 @@ pub(crate) struct Notes(Arc<Mutex<Counts>>);
 #[derive(Debug, Default)]
 struct Counts {
     zeros: u64,
+    max_zeros: Option<u64>,
     broken_utf16: bool,
     members: Vec<String>,
     more_members: u64,
@@ -26,6 +30,18 @@ struct Counts {
 impl Notes {
     fn with<T>(&self, change: impl FnOnce(&mut Counts) -> T) -> T {
         change(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+    }
+
+    /// Creates notes that tolerate at most `max_zeros` zero bytes.
+    pub fn with_max_zeros(max_zeros: u64) -> Self {
+        let notes = Self::default();
+        notes.with(|counts| counts.max_zeros = Some(max_zeros));
+        notes
+    }
+
+    /// Returns whether more zero bytes were left out than the reader tolerates.
+    pub fn has_too_many_zeros(&self) -> bool {
+        self.with(|counts| counts.max_zeros.is_some_and(|max| counts.zeros > max))
     }
 
     /// Zero bytes that were left out.

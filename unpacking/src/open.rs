@@ -4,7 +4,7 @@ use crate::codec::{Bytes, Decoder};
 use crate::event_log::{EventLog, SPOOLED_BYTES};
 use crate::journal::Journal;
 use crate::members::Members;
-use crate::notes::Notes;
+use crate::notes::{Notes, TOO_MANY_ZEROS};
 use crate::packing::{Encoding, Packing, SNIFF_BYTES, encoding, sniff};
 use crate::tar::Tar;
 use crate::text::{NewLines, Utf16, WithoutZeros, ends_as_on_old_macs};
@@ -82,8 +82,20 @@ impl Unpacked {
     ///
     /// # Errors
     /// [`Error::Io`] when there are none to be had, [`Error::Unsupported`] for what is no log.
-    pub fn new(mut source: Source) -> Result<Self, Error> {
-        let notes = Notes::default();
+    pub fn new(source: Source) -> Result<Self, Error> {
+        Self::with_notes(source, Notes::default())
+    }
+
+    /// As [`Self::new`], for text that is not a log and so has no reason to contain long runs of
+    /// zero bytes. Opening or reading fails after `max_zeros` of them.
+    ///
+    /// # Errors
+    /// As [`Self::new`].
+    pub fn with_max_zeros(source: Source, max_zeros: u64) -> Result<Self, Error> {
+        Self::with_notes(source, Notes::with_max_zeros(max_zeros))
+    }
+
+    fn with_notes(mut source: Source, notes: Notes) -> Result<Self, Error> {
         let (mut head, mut broken) = fill(&mut source, MAGIC, SNIFF_BYTES);
         if broken.is_none() && head.len() < SNIFF_BYTES && sniff(&head).is_err() {
             // Not the line that somebody waits for: more of it may tell what it is.
@@ -187,13 +199,16 @@ fn text(mut head: Vec<u8>, mut source: Source, notes: &Notes) -> Result<Bytes, E
     let mut zeros = 0;
     while !head.is_empty() && head.iter().all(|b| *b == 0) {
         zeros += head.len() as u64;
+        notes.zeros(head.len() as u64);
+        if notes.has_too_many_zeros() {
+            return Err(Error::Unsupported(TOO_MANY_ZEROS));
+        }
         if zeros > ZEROS {
             return Err(Error::Unsupported("nothing but zero bytes"));
         }
         let (more, broken) = fill(&mut source, 1, ZEROS_AT_ONCE);
         (head, source) = (more, source.or(broken));
     }
-    notes.zeros(zeros);
     // UTF-16 may begin with a zero byte of its own.
     let first = head.iter().position(|b| *b != 0).unwrap_or_default() & !1;
     let seen = &head[first..head.len().min(first + SNIFF_BYTES)];

@@ -1,6 +1,6 @@
 //! Text as it lies there to text as it is read: UTF-16 becomes UTF-8, and zero bytes go.
 
-use crate::notes::Notes;
+use crate::notes::{Notes, TOO_MANY_ZEROS};
 use crate::packing::Encoding;
 use std::io::{self, Read};
 
@@ -59,6 +59,9 @@ impl<R: Read> Read for WithoutZeros<R> {
                 return Ok(n);
             }
             let kept = self.keep(bytes);
+            if self.notes.has_too_many_zeros() {
+                return Err(io::Error::other(TOO_MANY_ZEROS));
+            }
             if kept > 0 {
                 return Ok(kept);
             }

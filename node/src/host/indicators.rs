@@ -3,14 +3,15 @@
 //!
 //! A kept list is text: a line about the list, then an indicator a line, as JSON.
 
-use super::read::ByteSource;
 use super::{Clock as _, Place, SystemClock, walk};
-use indicators::{Account, Builder, Indicator};
+use crate::report::words::visible;
+use indicators::{Account, Builder, Indicator, LeftOut};
 use serde::{Deserialize, Serialize};
 use std::fs::{self, File};
 use std::io::{self, BufWriter, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use threat::Timestamp;
+use unpacking::{Source, Unpacked};
 
 /// The folder of lists in a state folder.
 const FOLDER: &str = "indicators";
@@ -23,6 +24,12 @@ const VERSION: u8 = 1;
 
 /// Bytes of a list that are read: some ten million indicators.
 const MOST_BYTES: u64 = 1 << 30;
+
+/// Zero bytes tolerated in a list. They are skipped, so [`MOST_BYTES`] does not bound them.
+const MAX_ZEROS: u64 = 1 << 20;
+
+/// The reason under which unreadable members of an archive and similar damage are reported.
+const DAMAGED: &str = "damaged or unreadable parts of the file";
 
 /// Bytes of a list's name.
 const NAME_BYTES: usize = 64;
@@ -39,8 +46,11 @@ pub enum Error {
         source: io::Error,
     },
     /// Not a file that could be read.
-    #[error(transparent)]
-    Read(#[from] super::ReadError),
+    #[error("{0}: {1}")]
+    Read(String, unpacking::Error),
+    /// The list would match nothing.
+    #[error("{0}: no usable indicator{1}; nothing was changed")]
+    Empty(PathBuf, String),
     /// There is nothing at all.
     #[error("{0}: no file with indicators")]
     Nothing(PathBuf),
@@ -105,19 +115,32 @@ pub fn read(path: &Path, take: &mut dyn FnMut(Indicator)) -> Result<Account, Err
         return Err(Error::Nothing(path.to_owned()));
     }
     for input in found.inputs {
-        let (name, bytes) = (input.place.to_string(), bytes(&input.place)?);
+        let (name, (bytes, problems)) = (input.place.to_string(), bytes(&input.place)?);
+        for first in problems {
+            all.left_out.entry(DAMAGED.into()).or_insert(LeftOut { count: 0, first }).count += 1;
+        }
         let read = indicators::read(&bytes, take);
         all.add(read.map_err(|source| Error::None { path: name, source })?);
     }
     Ok(all)
 }
 
-fn bytes(place: &Place) -> Result<Vec<u8>, Error> {
+/// Returns the text of a file, and a description of each part that was skipped.
+fn bytes(place: &Place) -> Result<(Vec<u8>, Vec<String>), Error> {
     let name = place.to_string();
+    let source: Box<dyn io::Read + Send> = match place {
+        Place::Stdin => Box::new(io::stdin()),
+        Place::File(path) => Box::new(File::open(path).map_err(io_error(path))?),
+    };
+    let text = Unpacked::with_max_zeros(Source::Stream(source), MAX_ZEROS);
+    let mut text = text.map_err(|error| Error::Read(name.clone(), error))?;
     let mut bytes = Vec::new();
-    let read = ByteSource::open(place)?.take(MOST_BYTES + 1).read_to_end(&mut bytes);
-    read.map_err(|source| Error::Io { path: (&name).into(), source })?;
-    if bytes.len() as u64 > MOST_BYTES { Err(Error::TooLong(name)) } else { Ok(bytes) }
+    let read = (&mut text).take(MOST_BYTES + 1).read_to_end(&mut bytes);
+    read.map_err(io_error(Path::new(&name)))?;
+    if bytes.len() as u64 > MOST_BYTES {
+        return Err(Error::TooLong(name));
+    }
+    Ok((bytes, text.problems()))
 }
 
 /// Whether a list may have this name.
@@ -215,6 +238,12 @@ impl Lists {
         let source = fs::canonicalize(source).map_err(io_error(source))?;
         let mut all = Vec::new();
         let account = read(&source, &mut |indicator| all.push(indicator))?;
+        if all.is_empty() {
+            let reason = |(why, left): (&String, &LeftOut)| {
+                format!("; left out: {} {why} ({})", left.count, visible(&left.first))
+            };
+            return Err(Error::Empty(source, account.left_out.iter().map(reason).collect()));
+        }
         let updated = SystemClock::start().wall();
         let list = Listed { name: name.to_owned(), source, updated, account };
         let head = Head { version: VERSION, list };
