@@ -1,5 +1,8 @@
 //! `watchfire up`: a test cluster on this machine, one process for each node.
 
+mod readiness;
+mod settings;
+
 use crate::ca;
 use crate::cluster::print;
 use crate::{generate, send};
@@ -7,24 +10,21 @@ use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
 use node::api::sign_in_path;
 use node::datapath::message::Durability;
-use node::host::cluster_files::write;
+use node::host::cluster_files::node_config;
+use node::membership::Role;
 use node::membership::config::{OperatorConfig, Template};
-use node::membership::{NodeStatus, Role};
-use node::operations::{Answers, Cluster, Kind};
+use node::operations::{Cluster, Kind};
+use settings::Settings;
 use std::convert::Infallible;
 use std::fs::File;
-use std::io::IsTerminal as _;
 use std::path::{Path, PathBuf};
 use std::process::{ExitCode, Stdio};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 use store::Lock;
 use tokio::process::{Child, Command};
 
 /// The cluster's name.
 const CLUSTER: &str = "dev";
-
-/// How long all nodes may take to be members.
-const READY_TIME: Duration = Duration::from_secs(60);
 
 /// How long a node may take to end.
 const END_TIME: Duration = Duration::from_secs(5);
@@ -39,7 +39,8 @@ const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
 const AFTER: &str = "\
 Creates a folder with a certificate authority, certificates, configurations and state, and runs a
 process for each node on loopback addresses until Ctrl-C. With the same folder, the next run resumes
-the same cluster. The first node of each region votes, in up to five regions.
+the same cluster, with your edits to its configurations. The first node of each region votes, in up
+to five regions.
 
 Examples:
   watchfire up                                three regions of one node
@@ -91,12 +92,16 @@ struct Planned {
     region: String,
     address: String,
     votes: bool,
+    data: PathBuf,
+    /// Whether it was given an id in an earlier run.
+    has_state: bool,
+    is_running: bool,
 }
 
 pub fn run(arguments: &Arguments) -> Result<ExitCode> {
-    let nodes = planned(arguments)?;
+    let mut nodes = planned(arguments)?;
     let _held = hold(&arguments.folder)?;
-    let fresh = prepare(arguments, &nodes)?;
+    let fresh = prepare(arguments, &mut nodes)?;
     crate::runtime()?.block_on(async {
         let mut children = Vec::new();
         for (at, node) in nodes.iter().enumerate() {
@@ -105,12 +110,12 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         // One for all of the time: a signal that comes between two would be lost.
         let mut stop = Box::pin(crate::detect::stop_signal());
         let told = tokio::select! {
-            ready = ready(arguments, fresh, &nodes, &mut children) => ready.map(Some),
+            ready = readiness::wait(&arguments.folder, &mut nodes, &mut children) => ready.map(Some),
             ended = &mut stop => ended.map(|()| None).map_err(Into::into),
         };
         let stopped = match told {
-            Ok(Some(answers)) => {
-                print(&answers);
+            Ok(Some(())) => {
+                print_status(&arguments.folder).await;
                 next(arguments);
                 if !arguments.no_api
                     && let Err(error) = sign_in(arguments, &nodes).await
@@ -148,6 +153,9 @@ fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
         region: region.clone(),
         address: format!("127.0.0.1:{}", usize::from(arguments.port) + at),
         votes: at < voters.unwrap_or(1),
+        data: arguments.folder.join(format!("{region}-{i}")),
+        has_state: false,
+        is_running: true,
     };
     Ok(order.enumerate().map(node).collect())
 }
@@ -166,7 +174,7 @@ fn hold(folder: &Path) -> Result<Lock> {
 }
 
 /// Writes what is not there yet. Says whether the cluster is new.
-fn prepare(arguments: &Arguments, nodes: &[Planned]) -> Result<bool> {
+fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
     let folder = &arguments.folder;
     if !folder.join("ca.key").exists() {
         ca::init(folder, CLUSTER)?;
@@ -178,7 +186,10 @@ fn prepare(arguments: &Arguments, nodes: &[Planned]) -> Result<bool> {
         _ => "wan150",
     };
     let voters: Vec<String> = nodes.iter().filter(|n| n.votes).map(|n| n.address.clone()).collect();
-    for node in nodes {
+    let addresses: Vec<String> = nodes.iter().map(|n| n.address.clone()).collect();
+    let mut settings = Settings::open(folder);
+    settings.update("operator.toml", &OperatorConfig::text(&addresses, "operator"))?;
+    for node in nodes.iter_mut() {
         if !folder.join(format!("{}.key", node.name)).exists() {
             ca::issue(folder, &node.name, Some(&node.region), LIFE)
                 .with_context(|| format!("region {:?}", node.region))?;
@@ -196,25 +207,17 @@ fn prepare(arguments: &Arguments, nodes: &[Planned]) -> Result<bool> {
             profile: profile.into(),
             wan_ms: arguments.wan,
         };
-        let path = folder.join(format!("{}.toml", node.name));
-        let known = std::fs::read_to_string(&path).unwrap_or_default();
-        write(&path, with_own_tables(&template.text(), &known).as_bytes(), false)?;
+        let name = format!("{}.toml", node.name);
+        settings.update(&name, &template.text())?;
+        // The file decides, since the user may have edited it. The node reports its errors.
+        if let Ok(config) = node_config(&folder.join(name)) {
+            let address = config.advertise.unwrap_or(config.listen);
+            (node.address, node.votes, node.data) = (address, config.votes, config.data);
+        }
+        node.has_state = node.data.join("node.json").exists();
     }
-    let addresses: Vec<String> = nodes.iter().map(|n| n.address.clone()).collect();
-    let operator = OperatorConfig::text(&addresses, "operator");
-    write(&folder.join("operator.toml"), operator.as_bytes(), false)?;
     // A first node that has lost its state belongs to the cluster of the others all the same.
-    Ok(!nodes.iter().any(|n| folder.join(&n.name).join("node.json").exists()))
-}
-
-/// The configuration of a node as this run wants it, with the tables that the known one has: people
-/// add to them.
-fn with_own_tables(wanted: &str, known: &str) -> String {
-    let tables = |text: &str| text.find("\n[tls]");
-    match (tables(wanted), tables(known)) {
-        (Some(new), Some(own)) => format!("{}{}", &wanted[..new], &known[own..]),
-        _ => wanted.to_owned(),
-    }
+    Ok(!nodes.iter().any(|node| node.has_state))
 }
 
 fn log_path(folder: &Path, node: &Planned) -> PathBuf {
@@ -246,46 +249,9 @@ fn start(arguments: &Arguments, node: &Planned, founds: bool) -> Result<Child> {
     Ok(command.spawn()?)
 }
 
-/// Waits until all nodes are members, and the voters vote. Without a node that has ended an older
-/// cluster goes on: it may be able to do what that one asks for.
-async fn ready(
-    a: &Arguments,
-    fresh: bool,
-    nodes: &[Planned],
-    children: &mut [Child],
-) -> Result<Answers<NodeStatus>> {
-    let cluster = Cluster::open(&a.folder.join("operator.toml"))?;
-    let since = Instant::now();
-    let mut told = usize::MAX;
-    loop {
-        let mut ended = 0;
-        for (child, node) in children.iter_mut().zip(nodes) {
-            if let Some(status) = child.try_wait()? {
-                ended += 1;
-                if fresh || ended == nodes.len() {
-                    let log = log_path(&a.folder, node);
-                    bail!("{} ended ({status}): {}", node.name, last_line(&log));
-                }
-            }
-        }
-        let answers = cluster.statuses().await.unwrap_or_default();
-        let voters = nodes.iter().filter(|n| n.votes).count();
-        let there = |s: &NodeStatus| {
-            s.durable && s.voters.len() == voters && s.members.values().all(|m| m.admitted)
-        };
-        let count = answers.values().filter(|said| said.as_ref().is_ok_and(there)).count();
-        if count > 0 && count + ended == nodes.len() {
-            return Ok(answers);
-        }
-        if count != told && std::io::stderr().is_terminal() {
-            eprintln!("{count} of {} nodes are ready", nodes.len());
-            told = count;
-        }
-        if since.elapsed() > READY_TIME {
-            print(&answers);
-            bail!("not ready within {READY_TIME:?}; logs are in {}", a.folder.display());
-        }
-        tokio::time::sleep(Duration::from_millis(100)).await;
+async fn print_status(folder: &Path) {
+    if let Ok(cluster) = Cluster::open(&folder.join("operator.toml")) {
+        print(&cluster.statuses().await.unwrap_or_default());
     }
 }
 
@@ -348,7 +314,9 @@ fn next(arguments: &Arguments) {
 /// Says where the API is, and how the first administrator gets in.
 async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
     let cluster = Cluster::open(&arguments.folder.join("operator.toml"))?;
-    let Some(url) = nodes.first().map(|node| crate::access::local(&node.address)) else {
+    let Some(url) =
+        nodes.iter().find(|node| node.is_running).map(|node| crate::access::local(&node.address))
+    else {
         return Ok(());
     };
     if cluster.access().await?.people().is_empty() {
@@ -389,23 +357,17 @@ async fn end(mut children: Vec<Child>) {
     for child in &mut children {
         drop(child.stdin.take());
     }
-    for mut child in children {
-        if tokio::time::timeout(END_TIME, child.wait()).await.is_err() {
-            let _ = child.kill().await;
-        }
+    for child in &mut children {
+        // Nothing more can be done about a process that cannot be killed.
+        let _ = stop(child).await;
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::with_own_tables;
-
-    #[test]
-    fn what_people_added_to_a_node_stays() {
-        let wanted = "listen = \"b\"\n\n[tls]\nkey = \"k\"\n";
-        let known = "listen = \"a\"\n\n[tls]\nkey = \"k\"\n\n[[syslog]]\nlisten = \"c\"\n";
-        let both = "listen = \"b\"\n\n[tls]\nkey = \"k\"\n\n[[syslog]]\nlisten = \"c\"\n";
-        assert_eq!(with_own_tables(wanted, known), both);
-        assert_eq!(with_own_tables(wanted, ""), wanted);
+/// Stops a node, and kills it if it does not end in time.
+async fn stop(child: &mut Child) -> std::io::Result<()> {
+    drop(child.stdin.take());
+    match tokio::time::timeout(END_TIME, child.wait()).await {
+        Ok(ended) => ended.map(drop),
+        Err(_) => child.kill().await,
     }
 }

@@ -51,3 +51,4 @@ mod storage_faults;
 mod streams;
 mod takeovers;
 mod traces;
+mod up;

@@ -1,0 +1,47 @@
+//! `up` resumes a cluster with the user's edits and without removed nodes.
+
+use crate::cluster::{Up, ports, run, text, until};
+use crate::command::signal;
+use std::fs;
+
+fn stop(mut up: Up) {
+    signal(&up.child, "TERM");
+    up.child.wait().unwrap();
+}
+
+#[test]
+fn edits_survive_a_restart() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(16));
+    stop(Up::start(at, port, &["--regions", "eu"]));
+    let files = ["eu-1.toml", "operator.toml"].map(|name| at.join("watchfire-cluster").join(name));
+    let read = || files.each_ref().map(|path| fs::read_to_string(path).unwrap());
+    let edited = read().map(|text| format!("# mine\n{}", text.replace("\"lan\"", "\"wan80\"")));
+    files.iter().zip(&edited).for_each(|(path, text)| fs::write(path, text).unwrap());
+    stop(Up::start(at, port, &["--regions", "eu"]));
+    assert_eq!(read(), edited);
+
+    // An option that changes wins over an edit, and says so.
+    let _up = Up::start(at, port, &["--regions", "eu", "--wan", "100ms"]);
+    let [node, _] = read();
+    assert!(node.contains("# mine\n") && node.contains("profile = \"wan150\""), "{node}");
+    let output = fs::read_to_string(at.join("up.out")).unwrap();
+    assert!(output.contains("change `profile` from \"wan80\" to \"wan150\""), "{output}");
+}
+
+#[test]
+fn cluster_resumes_without_a_removed_node() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(16));
+    let up = Up::start(at, port, &[]);
+    // The first node is the one that commands ask first.
+    for change in ["demote", "remove"] {
+        until(change, || run(at, &["cluster", change, "eu-1"]).status.success().then_some(()));
+    }
+    stop(up);
+    let _up = Up::start(at, port, &[]);
+    let output = fs::read_to_string(at.join("up.out")).unwrap();
+    assert!(output.contains("eu-1 was removed from the cluster"), "{output}");
+    let status = run(at, &["cluster", "status"]);
+    assert!(status.status.success() && !text(&status.stdout).contains("eu-1"), "{status:?}");
+}
