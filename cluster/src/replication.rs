@@ -211,6 +211,8 @@ struct Held {
 
 #[derive(Debug, Default)]
 struct Counters {
+    /// The part of `refused` that counts records rather than messages.
+    invalid: AtomicU64,
     refused: AtomicU64,
     taken: AtomicU64,
     sent: AtomicU64,

@@ -132,6 +132,7 @@ pub struct Shared {
     pub hub: Hub,
     /// Where the audit log is kept.
     kept_audit: Option<AuditFile>,
+    audit_file_problem: Arc<audit::FileProblem>,
     clock: Arc<dyn Clock>,
     /// The name of the cookie: browsers send those of one machine to all of its ports.
     cookie: String,
@@ -166,7 +167,10 @@ impl Shared {
         secure: bool,
     ) -> Self {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+        let (monitor, audit_file_problem) = (Arc::<Monitor>::default(), Arc::default());
+        monitor.register_weak::<audit::FileProblem>(&audit_file_problem);
         Self {
+            audit_file_problem,
             agreement,
             findings,
             hub: Hub::new(web::secret()[..12].to_owned(), clock.wall()),
@@ -182,7 +186,7 @@ impl Shared {
             triage: tokio::sync::Mutex::default(),
             issuer: None,
             experiments: OnceLock::new(),
-            monitor: Arc::default(),
+            monitor,
             console: Console::default(),
         }
     }
@@ -342,8 +346,9 @@ impl Api {
         };
         self.bound.send_replace(door.address().ok());
         let tls = tls.map(|tls| TlsAcceptor::from(Arc::new(tls)));
+        let losses = self.shared.monitor.losses();
         tokio::select! {
-            () = serving::serve(Box::new(door), tls, app, self.ends.subscribe()) => {}
+            () = serving::serve(Box::new(door), tls, app, self.ends.subscribe(), losses) => {}
             () = self.follow() => {}
         }
         self.ended.send_replace(true);
@@ -354,7 +359,9 @@ impl Api {
     async fn follow(&self) {
         let last = self.shared.kept_audit.as_ref().map_or(Ok(0), AuditFile::last);
         let mut known = last.unwrap_or_else(|error| {
-            tracing::warn!("the audit log is not kept: {error}");
+            self.shared
+                .audit_file_problem
+                .set(Some(format!("{error}; repair it and restart the node")));
             u64::MAX
         });
         loop {

@@ -125,7 +125,8 @@ impl DataPath {
             let Needs { mut parts, store, output, fabric, view, threats, services, .. } = needs;
             let Needs { checkpoint_every, processor_time, traces, learning, edge, .. } = needs;
             let (threads, forecaster) = (parts.threads, Inbox::new());
-            let checkpoints = Arc::new(Checkpoints::open(Arc::clone(&store), threads)?);
+            let checkpoints = Checkpoints::open(Arc::clone(&store), threads, parts.losses.clone())?;
+            let checkpoints = Arc::new(checkpoints);
             let ((judged, placed), (taken, carried)) =
                 (mpsc::channel(JUDGED), mpsc::channel(TAKEN));
             let copies = copies::service(&fabric, &view, &threats, placed).showing(queue(&judged));

@@ -292,7 +292,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         let shared = api_of(config, &member, &fabric);
         let monitor = Arc::clone(&shared.monitor);
         let api = Arc::new(Api::new(shared, config.api.clone(), wanted));
-        let (traces, changed) = (traces(config), Changed::new(CHANGES));
+        let (traces, changed) = (traces(config, &monitor), Changed::new(CHANGES));
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
         Ok(Running {
             events,
@@ -319,9 +319,10 @@ fn mark_restored(storage: Storage, how: How, known: Option<&(Who, bool)>) -> Sto
     }
 }
 
-fn traces(config: &NodeConfig) -> Traces {
+fn traces(config: &NodeConfig, monitor: &Monitor) -> Traces {
     config.traces.as_ref().map_or_else(Traces::default, |settings| {
-        Traces::to(settings, &config.name, &config.region, Arc::new(SystemClock::start()))
+        let clock = Arc::new(SystemClock::start());
+        Traces::to(settings, &config.name, &config.region, clock, monitor.losses().clone())
     })
 }
 

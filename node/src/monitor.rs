@@ -6,7 +6,8 @@ mod metrics;
 pub use actors::losses::{Loss, Losses};
 use cluster::replication::Replication;
 pub use metrics::{Family, Metrics};
-use std::sync::{Arc, Mutex};
+use std::sync::{Arc, Mutex, Weak};
+use store::Store;
 use threat::lock;
 
 /// A subsystem with its own warnings or metrics. Its methods must not wait for I/O.
@@ -42,6 +43,12 @@ impl Monitor {
         lock(&self.reporters).push(reporter);
     }
 
+    /// Adds a subsystem without keeping it alive. Use this for one that holds files or refers to
+    /// the monitor, which would otherwise never be closed.
+    pub fn register_weak<T: Reporter + 'static>(&self, reporter: &Arc<T>) {
+        self.register(Arc::new(Arc::downgrade(reporter)));
+    }
+
     /// Brings the loss counters up to date and returns the reporters.
     pub fn poll(&self) -> Vec<Arc<dyn Reporter>> {
         let reporters = lock(&self.reporters).clone();
@@ -67,8 +74,33 @@ impl Monitor {
     }
 }
 
+impl<T: Reporter> Reporter for Weak<T> {
+    fn poll(&self, losses: &Losses) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.poll(losses);
+        }
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        self.upgrade().map(|reporter| reporter.warnings()).unwrap_or_default()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.metrics(out);
+        }
+    }
+}
+
+impl Reporter for Store {
+    fn poll(&self, losses: &Losses) {
+        losses.raise_to(Loss::FindingEvidenceEvicted, self.evicted());
+    }
+}
+
 impl Reporter for Replication {
     fn poll(&self, losses: &Losses) {
         losses.raise_to(Loss::FindingStoreFull, self.status().turned_away);
+        losses.raise_to(Loss::FindingReplicaInvalid, self.invalid_records());
     }
 }

@@ -19,6 +19,7 @@ pub use hours::Hours;
 
 use crate::host::output::Output;
 use actors::detection::recorder::{Record, Recorder};
+use actors::losses::{Loss, Losses};
 use actors::ports::{BoxFuture, Error};
 use detection::folding::over;
 use std::collections::BTreeMap;
@@ -185,7 +186,7 @@ impl Recorder for Nowhere {
 ///
 /// # Errors
 /// When the store fails.
-pub fn known_threats(store: &Store) -> Result<Vec<Threat>, store::Error> {
+pub fn known_threats(store: &Store, losses: &Losses) -> Result<Vec<Threat>, store::Error> {
     let view = store.view()?;
     let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|b| b.try_into().ok());
     let newest = newest.map(|b| Timestamp::from_micros(i64::from_le_bytes(b)));
@@ -197,5 +198,6 @@ pub fn known_threats(store: &Store) -> Result<Vec<Threat>, store::Error> {
     let mut known = view.threats(&query)?;
     // Those that are over were closed, and told of, unless the newest events came in a rush.
     known.retain(|t| newest.is_none_or(|n| !over(t, n)));
+    losses.record(Loss::FindingResumeLimit, u64::from(known.len() == RESUMED_THREATS));
     Ok(known)
 }

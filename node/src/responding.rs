@@ -28,6 +28,7 @@ mod starting;
 pub use outside::Outside;
 
 use crate::datapath::ClusterView;
+use actors::losses::Losses;
 use actors::ports::Clock;
 use actors::service::{Service, state};
 use cluster::member::View;
@@ -74,6 +75,8 @@ pub struct Needs {
     pub threats: Arc<Replication>,
     /// Tells what changes of it.
     pub changed: Changed,
+    /// Counts responses that do not start and outputs that are dropped.
+    pub losses: Losses,
     /// Files and actuators.
     pub outside: Arc<dyn Outside>,
     /// The clocks.

@@ -28,6 +28,7 @@ pub use cacao::playbook_name;
 pub use documents::Given;
 
 use crate::host::documents::is_private;
+use crate::monitor::Reporter;
 use crate::responding::{self, Responses};
 use crate::retraining::Retraining;
 use crate::sinks::Sinks;
@@ -121,6 +122,23 @@ struct Core {
     heard: Mutex<Heard>,
     /// Something was fetched.
     fetched: Notify,
+}
+
+impl Reporter for Rollout {
+    fn warnings(&self) -> Vec<String> {
+        let Some(core) = self.core.get() else { return Vec::new() };
+        // The lock is held for seconds while rules are loaded, which may also end the problems.
+        let mut all = core.needs.given.try_lock().map(|given| given.warnings()).unwrap_or_default();
+        for (version, held) in lock(&core.held).iter() {
+            if let Held::Refused(reason) = held {
+                all.push(format!(
+                    "this node cannot use model bundle {version}: {reason}; upgrade the node or \
+                     roll the bundle back"
+                ));
+            }
+        }
+        all
+    }
 }
 
 impl Rollout {

@@ -14,7 +14,7 @@ use actors::detection::current::Fixed;
 use actors::detection::models::{Learner, ModelHost, keep};
 use actors::detection::threats::{Final, ThreatsMessage, View};
 use actors::detection::watch::Nobody;
-use actors::losses::Losses;
+use actors::losses::{Loss, Losses};
 use actors::observe::Observed;
 use actors::ports::{Buggify, Clock, Off, Threads};
 use detection::bundle::Bundle;
@@ -184,7 +184,7 @@ pub async fn run(
     let keeper = Arc::new(Bundles(store.clone()));
     let (models, labels) = models_of(&mut request, &keeper).await?;
     let known = match &store {
-        Some(store) if request.follow => recorder::known_threats(store)?,
+        Some(store) if request.follow => recorder::known_threats(store, &request.losses)?,
         _ => Vec::new(),
     };
     recorder.0.resume(&known);
@@ -206,6 +206,7 @@ pub async fn run(
     let mut inputs = Reading::new(inputs, dealer, Arc::clone(&clock), reading.clone());
     let (found, node) = deal_all(&mut inputs, node, stop).await?;
     node.stop().await;
+    request.losses.raise_to(Loss::FindingEvidenceEvicted, store.map_or(0, |store| store.evicted()));
     let mut done: Vec<Done> = request
         .problems
         .iter()

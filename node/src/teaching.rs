@@ -8,6 +8,7 @@
 use crate::datapath::message::{DataRequest, DataResponse, decode_told, encode};
 use crate::datapath::{ClusterView, Peer};
 use actors::detection::models::{BundleKeeper, ModelHost};
+use actors::losses::{Loss, Losses};
 use actors::ports::Threads;
 use actors::service::Service;
 use actors::supervise::Fatal;
@@ -57,6 +58,8 @@ pub struct Teaching {
     pub keeper: Arc<dyn BundleKeeper>,
     /// Where disks are waited for.
     pub threads: Threads,
+    /// Counts labels that are not learned.
+    pub losses: Losses,
 }
 
 impl Teaching {
@@ -152,6 +155,7 @@ impl Teaching {
             if self.keep(labels, label).await? {
                 changed = true;
             } else {
+                self.losses.record(Loss::LabelNotLearned, 1);
                 missed.insert((id, at), LATER);
             }
         }
@@ -171,6 +175,7 @@ impl Teaching {
             match oldest {
                 Some((given, finding)) if given < label.given => {
                     self.forget(labels, finding).await?;
+                    self.losses.record(Loss::LabelNotLearned, 1);
                 }
                 _ => return Ok(false),
             }
@@ -214,16 +219,21 @@ impl Teaching {
     async fn teach(&self, base: Option<Arc<detection::bundle::Bundle>>, labels: &Labels) {
         let Some(base) = base else { return };
         let (id, labels) = (base.id(), labels.values().cloned().collect::<Vec<_>>());
+        let count = labels.len() as u64;
+        let fail = |error: &dyn std::fmt::Display| {
+            tracing::error!(%error, "labels are left out");
+            self.losses.record(Loss::LabelNotLearned, count);
+        };
         let made = self.threads.wait(move || detection::labels::teach(&base, &labels)).await;
         let taught = match made {
             Ok(Ok(taught)) => taught.map(Arc::new),
-            Ok(Err(error)) => return tracing::error!(%error, "labels are left out"),
-            Err(error) => return tracing::error!(%error, "labels are left out"),
+            Ok(Err(error)) => return fail(&error),
+            Err(error) => return fail(&error),
         };
         if let Some(taught) = &taught
             && let Err(error) = self.keeper.keep(Arc::clone(taught)).await
         {
-            return tracing::error!(%error, "labels are left out");
+            return fail(&error);
         }
         self.host.teach(id, taught);
     }

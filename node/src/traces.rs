@@ -6,6 +6,7 @@
 //! the events, and nodes of former releases take part in what they do.
 
 use crate::host::collector::Collector;
+use actors::losses::Losses;
 use actors::ports::Clock;
 use opentelemetry::trace::{
     SpanContext, SpanId, SpanKind, Status, TraceFlags, TraceId, TraceState,
@@ -110,9 +111,15 @@ struct Sending {
 
 impl Traces {
     /// To the collector of these settings, from a node.
-    pub fn to(settings: &Settings, node: &str, region: &str, clock: Arc<dyn Clock>) -> Self {
+    pub fn to(
+        settings: &Settings,
+        node: &str,
+        region: &str,
+        clock: Arc<dyn Clock>,
+        losses: Losses,
+    ) -> Self {
         Self(Some(Arc::new(Sending {
-            collector: Collector::new(&settings.endpoint, node, region),
+            collector: Collector::new(&settings.endpoint, node, region, losses),
             up_to: (settings.share * u64::MAX as f64) as u64,
             clock,
             node: hash_bytes(node.as_bytes()),

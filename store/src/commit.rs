@@ -48,6 +48,8 @@ pub struct Committed {
     pub stale_counts: u64,
     /// Ledger entries inside of what is accounted for already.
     pub stale_ledger: u64,
+    /// Old threats that were removed to stay within [`THREATS`].
+    pub evicted: u64,
 }
 
 /// Writes everything but the end of the transaction.
@@ -79,7 +81,9 @@ pub(crate) fn apply(txn: &WriteTransaction, c: &Commit) -> Result<Committed> {
         examples::write(txn, &c.examples)?;
     }
     if !c.threats.is_empty() {
-        forget(txn, &threats::oldest(txn, THREATS)?)?;
+        let oldest = threats::oldest(txn, THREATS)?;
+        done.evicted = oldest.len() as u64;
+        forget(txn, &oldest)?;
     }
     Ok(done)
 }

@@ -7,12 +7,13 @@ use crate::tables::{blobs, bundles, exceptions, labels};
 use crate::{Bundle, Commit, Committed, Result, View, commit};
 use redb::{StorageBackend, WriteTransaction};
 use std::path::Path;
+use std::sync::atomic::{AtomicU64, Ordering};
 use threat::exception::{Exception, ExceptionId};
 use threat::{Label, ThreatId};
 
 /// The state of a node, in one file. Share it by reference: reads run beside the one writer.
 #[derive(Debug)]
-pub struct Store(Database);
+pub struct Store(Database, AtomicU64);
 
 impl Store {
     /// Opens the state at `path`, or creates it with its folder.
@@ -20,12 +21,12 @@ impl Store {
     /// # Errors
     /// As [`Database::open`].
     pub fn open(path: &Path) -> Result<Self> {
-        Ok(Self(Database::open(path, &SCHEMA, CACHE_BYTES)?))
+        Ok(Self(Database::open(path, &SCHEMA, CACHE_BYTES)?, AtomicU64::new(0)))
     }
 
     /// Opens or creates the state on any backend, as [`Database::with_backend`].
     pub fn with_backend(backend: impl StorageBackend) -> Result<Self> {
-        Ok(Self(Database::with_backend(backend, &SCHEMA)?))
+        Ok(Self(Database::with_backend(backend, &SCHEMA)?, AtomicU64::new(0)))
     }
 
     /// How often this state was opened, this time included. Part of every name that must not be
@@ -41,7 +42,14 @@ impl Store {
     /// outcome of this commit is unknown and every further call fails. After another one nothing
     /// was stored.
     pub fn commit(&self, commit: &Commit) -> Result<Committed> {
-        self.write(commit.durable, |txn| commit::apply(txn, commit))
+        let done = self.write(commit.durable, |txn| commit::apply(txn, commit))?;
+        self.1.fetch_add(done.evicted, Ordering::Relaxed);
+        Ok(done)
+    }
+
+    /// Returns the sum of [`Committed::evicted`] since the store was opened.
+    pub fn evicted(&self) -> u64 {
+        self.1.load(Ordering::Relaxed)
     }
 
     /// Makes every earlier commit durable.

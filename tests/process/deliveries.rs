@@ -205,7 +205,7 @@ fn repairable_rejections_are_shown_and_retried() {
     cluster.add(&format!("index elastic http://{} --key key-secret", index.address));
     add_jira("old-token");
     let server = format!("--from w@a.example --server {} --tcp", mail.address);
-    cluster.add(&format!("mail mail ann@a.example gone@a.example {server}"));
+    cluster.add(&format!("team mail ann@a.example gone@a.example {server}"));
     cluster.attack("first.example");
     all.iter().for_each(|service| service.wait_for("first.example"));
 
@@ -234,7 +234,24 @@ fn repairable_rejections_are_shown_and_retried() {
     assert_eq!(all.map(|service| service.count("second.example")), [1; 4]);
     assert_eq!(cluster.sum(|metrics| lost(metrics, "notification_rejected")), 0.0);
     assert_eq!(cluster.sum(|metrics| lost(metrics, "mail_recipient_rejected")), 2.0);
-    assert!(cluster.notify("log mail").contains("not delivered to gone@a.example"));
+    assert!(cluster.notify("log team").contains("not delivered to gone@a.example"));
+}
+
+#[test]
+fn incidents_over_the_rate_limit_are_counted() {
+    let (cluster, chat) = (Cluster::start(), Service::http(webhook));
+    // While the channel fails, incidents accumulate and none uses up the rate limit.
+    chat.set_broken(true);
+    cluster.add(&format!("chat slack http://{}/path-secret", chat.address));
+    (0..12).for_each(|n| cluster.attack(&format!("host{n}.example")));
+    let pending =
+        |metrics: &str| value(metrics, "watchfire_notifications_pending{channel=\"chat\"}");
+    until("all are pending", || (cluster.sum(pending) == 12.0).then_some(()));
+    chat.set_broken(false);
+    chat.wait_for("And 3 more");
+    until("they are counted", || {
+        (cluster.sum(|metrics| lost(metrics, "notification_summarized")) == 3.0).then_some(())
+    });
 }
 
 #[test]

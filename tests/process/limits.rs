@@ -1,12 +1,14 @@
 //! Losses and reached limits appear in `/metrics`, `cluster status` and the summary of `detect`.
 
-use crate::api::API;
+use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
+use flate2::Compression;
+use flate2::write::GzEncoder;
 use node::monitor::Loss;
-use serde_json::Value;
+use serde_json::{Value, json};
 use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};
-use std::net::TcpStream;
+use std::net::{TcpListener, TcpStream};
 use std::path::Path;
 
 /// Returns the `/metrics` text of the node at `port`. `auth` is a whole header line.
@@ -70,4 +72,85 @@ fn new_cluster_exports_every_loss_counter_as_zero() {
         }
     }
     assert!(!warnings(at).contains("since start"));
+}
+
+#[test]
+fn losses_of_several_subsystems_reach_metrics_status_and_log() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(14));
+    let mut up = Up::start(at, port, &["--regions", "eu"]);
+    let auth = key(at, "admin");
+    crate::command::signal(&up.child, "TERM");
+    up.child.wait().unwrap();
+
+    // A collector that hangs up, an unreadable audit file, and a playbook that does not exist.
+    let collector = TcpListener::bind("127.0.0.1:0").unwrap();
+    let traces = format!("[traces]\nendpoint = \"http://{}\"\n", collector.local_addr().unwrap());
+    std::thread::spawn(move || collector.incoming().for_each(drop));
+    let file = |name: &str| at.join("watchfire-cluster").join(name);
+    let config = std::fs::read_to_string(file("eu-1.toml")).unwrap();
+    std::fs::write(file("eu-1.toml"), config + &traces).unwrap();
+    std::fs::write(file("eu-1/audit.jsonl"), "damaged\n").unwrap();
+    let _up = Up::start(at, port, &["--regions", "eu"]);
+    let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
+    std::fs::write(at.join("response.toml"), automatic).unwrap();
+    let setup = run(at, &["respond", "setup", "response.toml"]);
+    assert!(setup.status.success(), "{setup:?}");
+
+    let kinds = ["trace_export_failed", "automatic_response_failed"];
+    until("both are counted", || {
+        let cleared = json!({
+            "EventTime": jiff::Timestamp::now().to_string(), "Hostname": "ws1.example",
+            "EventID": 1102, "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
+        });
+        ask(port, "POST /api/v1/logs", &auth, &cleared)?;
+        let metrics = metrics(port, &auth);
+        kinds.iter().all(|kind| lost(&metrics, kind) > Some(0.0)).then_some(())
+    });
+    let (warnings, log) = (warnings(at), std::fs::read_to_string(file("eu-1.log")).unwrap());
+    assert!(warnings.contains("the audit file cannot be written"), "{warnings}");
+    for kind in kinds {
+        assert!(warnings.contains(&format!("({kind})")), "{warnings}");
+        assert_eq!(log.matches(kind).count(), 1, "{log}");
+    }
+}
+
+#[test]
+fn options_of_a_command_may_follow_its_subcommand_or_precede_it() {
+    let folder = tempfile::tempdir().unwrap();
+    for command in [
+        "notify add a webhook https://a.example --cluster missing.toml --output json",
+        "notify add a --cluster missing.toml webhook https://a.example",
+        "audit verify --cluster missing.toml",
+        "audit --cluster missing.toml verify",
+    ] {
+        let output = run(folder.path(), &command.split(' ').collect::<Vec<_>>());
+        let error = text(&output.stderr);
+        assert!(error.starts_with("watchfire: missing.toml"), "{command}: {error}");
+    }
+}
+
+#[test]
+fn indicator_list_without_indicators_is_refused() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    let gzip = |bytes: &[u8]| {
+        let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+        encoder.write_all(bytes).unwrap();
+        encoder.finish().unwrap()
+    };
+    // Five GiB of zeros, as gzip members of one MiB each.
+    let zeros = gzip(&vec![0; 1 << 20]).repeat(5 << 10);
+    let hidden = [gzip(&b"203.0.113.9\n".repeat(1_000)), zeros.clone()].concat();
+    for (content, reason) in [
+        (&zeros[..], "zero bytes"),
+        (&hidden, "zero bytes"),
+        (b"# only a comment\n", "no usable indicator"),
+        (b"10.0.0.1\n", "no usable indicator; left out: 1 private"),
+    ] {
+        std::fs::write(at.join("list"), content).unwrap();
+        let output = run(at, &["indicators", "add", "feed", "list"]);
+        assert!(!output.status.success() && text(&output.stderr).contains(reason), "{output:?}");
+    }
+    assert!(text(&run(at, &["indicators", "list"]).stdout).starts_with("no lists"));
 }

@@ -39,6 +39,27 @@ losses! {
     FindingStoreFull, "finding_store_full",
         "findings or updates dropped because the finding store is full",
         "close handled findings, or lower `retention_days`";
+    FindingReplicaInvalid, "finding_replica_invalid",
+        "findings from other nodes that this node rejected as invalid",
+        "the node's log has the reason; compare the nodes' releases and clocks";
+    FindingEvidenceEvicted, "finding_evidence_evicted",
+        "old findings removed with their example events from the full local store",
+        "export findings that you must retain";
+    FindingResumeLimit, "finding_resume_limit",
+        "starts with more open findings than can be resumed",
+        "expect the older ones to be reported again if their attacks continue";
+    LabelNotLearned, "label_not_learned",
+        "analyst labels that the models do not learn from",
+        "remove outdated labels; the node's log shows any other cause";
+    EntityCheckpointEvicted, "entity_checkpoint_evicted",
+        "entries of entity history evicted from a full checkpoint",
+        "expect the least recently active entities to be relearned after a failover";
+    EntityCheckpointIncomplete, "entity_checkpoint_incomplete",
+        "checkpoints that did not arrive completely during a takeover",
+        "check the links within the region; recent entity history is relearned";
+    EntityStateUnreadable, "entity_state_unreadable",
+        "entries of entity history that could not be restored",
+        "check that all nodes run the same release; these entities are relearned";
 
     // Notifications
     NotificationRejected, "notification_rejected",
@@ -52,6 +73,30 @@ losses! {
         "see them with `watchfire threats list --open`, or raise the channel's `--severity`";
 
     // Responses
+    AutomaticResponseLimit, "automatic_response_limit",
+        "automatic responses held back by the hourly limit",
+        "start urgent ones with `watchfire respond run`";
+    AutomaticResponseFailed, "automatic_response_failed",
+        "failed attempts to start an automatic response",
+        "the node's log has the reason, such as a playbook without an active version";
+    ResponseOutputDropped, "response_output_dropped",
+        "outputs of playbook steps dropped because they are too long",
+        "make the command print less";
 
     // Cluster and API
+    AuditEntryMissing, "audit_entry_missing",
+        "audit entries missing from this node's audit file",
+        "read them from `audit.jsonl` of another node";
+    StreamEventMissed, "stream_event_missed",
+        "events that a slow client of the event stream missed",
+        "have the client read `/api/v1/findings` again after a `lagged` event";
+    ApiConnectionDropped, "api_connection_dropped",
+        "API connections closed at the connection limit",
+        "spread clients over more nodes, and look for one that leaks connections";
+    ExportTruncated, "export_truncated",
+        "findings left out of an export because it was too large",
+        "narrow the export, or page through `/api/v1/findings`";
+    TraceExportFailed, "trace_export_failed",
+        "batches of trace spans that the collector did not accept",
+        "check the collector at `traces.endpoint`";
 }

@@ -9,6 +9,16 @@ use threat::Timestamp;
 use threat::lock;
 
 impl Replication {
+    /// Returns how many records of other members were rejected as invalid since the start.
+    pub fn invalid_records(&self) -> u64 {
+        self.counters.invalid.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn count_invalid(&self, records: u64) {
+        self.counters.refused.fetch_add(records, Ordering::Relaxed);
+        self.counters.invalid.fetch_add(records, Ordering::Relaxed);
+    }
+
     /// The answer to what another node says. Nothing of who is no member is taken.
     pub async fn answer(&self, caller: &Caller, request: &[u8]) -> Vec<u8> {
         let heard = if self.is_member(caller) {
@@ -75,7 +85,7 @@ impl Replication {
             tracing::warn!("{refused} records of another node are refused: {error}");
         }
         self.counters.taken.fetch_add(taken, Ordering::Relaxed);
-        self.counters.refused.fetch_add(refused, Ordering::Relaxed);
+        self.count_invalid(refused);
         match self.writer.stored().await {
             Ok(()) => Heard::Stored { no_room, refused },
             Err(error) => Heard::Refused(error.to_string()),

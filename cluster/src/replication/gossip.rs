@@ -145,7 +145,7 @@ impl Replication {
             let super::Held { state, clock, .. } = &mut *held;
             anti_entropy::answer(state, clock, now, message)
         };
-        self.counters.refused.fetch_add(answer.refused.len() as u64, Ordering::Relaxed);
+        self.count_invalid(answer.refused.len() as u64);
         self.counters.taken.fetch_add(answer.repaired as u64, Ordering::Relaxed);
         if let Some(error) = answer.refused.first() {
             tracing::warn!("{} records of another node are refused: {error}", answer.refused.len());

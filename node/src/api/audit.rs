@@ -3,10 +3,12 @@
 use super::Shared;
 use super::problem::Problem;
 use crate::host::audit::Line;
+use crate::monitor::{Loss, Reporter};
 use axum::Json;
 use axum::extract::{Query, State};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
+use threat::lock;
 use utoipa::{IntoParams, ToSchema};
 
 /// Which entries are wanted.
@@ -55,6 +57,27 @@ pub async fn audit(
     })?))
 }
 
+/// Why the node cannot write its audit file, while it cannot.
+#[derive(Default)]
+pub struct FileProblem(Mutex<Option<String>>);
+
+impl FileProblem {
+    pub(super) fn set(&self, problem: Option<String>) {
+        let mut known = lock(&self.0);
+        if let Some(problem) = problem.as_ref().filter(|_| *known != problem) {
+            tracing::warn!(problem, "the audit file cannot be written");
+        }
+        *known = problem;
+    }
+}
+
+impl Reporter for FileProblem {
+    fn warnings(&self) -> Vec<String> {
+        let problem = lock(&self.0);
+        problem.iter().map(|why| format!("the audit file cannot be written: {why}")).collect()
+    }
+}
+
 impl Shared {
     /// Tells what was changed since the last look, and keeps it in the file of this node.
     pub(super) fn follow_audit(&self, known: &mut u64) {
@@ -63,13 +86,18 @@ impl Shared {
             entries.map(|(number, entry, link)| Line::of(number, entry, link)).collect()
         });
         let new: Vec<Line> = new.unwrap_or_default();
-        let Some(last) = new.last() else { return };
+        let (Some(first), Some(last)) = (new.first(), new.last()) else { return };
         if let Some(file) = &self.kept_audit
             && let Err(error) = file.add(&new)
         {
             // It is tried again with all that is new by then.
-            tracing::warn!("the audit log is not kept: {error}");
-            return;
+            return self.audit_file_problem.set(Some(error.to_string()));
+        }
+        self.audit_file_problem.set(None);
+        // A new node is not expected to have the entries from before it joined.
+        if *known > 0 {
+            let missing = first.number.saturating_sub(*known + 1);
+            self.monitor.losses().record(Loss::AuditEntryMissing, missing);
         }
         *known = last.number;
         for line in &new {

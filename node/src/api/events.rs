@@ -5,6 +5,7 @@ use super::findings::severity;
 use super::hub::{OVER, Told, Whom};
 use super::limits::{PING, STREAMS};
 use super::problem::Problem;
+use crate::monitor::Loss;
 use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::IntoResponse;
@@ -144,6 +145,7 @@ impl Cursor {
         let before = self.next;
         let (missed, found) = api.hub.after(&mut self.next, &self.wanted);
         if missed > 0 {
+            api.monitor.losses().record(Loss::StreamEventMissed, missed);
             // What was found is told next.
             self.next = before + missed;
             let data = json!({ "missed": missed, "snapshot": "/api/v1/findings" }).to_string();

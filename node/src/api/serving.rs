@@ -1,6 +1,7 @@
 //! Connections: how many there are, how long they may take, and how they end.
 
 use super::limits::{CONNECTIONS, END_TIME, HANDSHAKE_TIME, HEAD_BYTES, HEAD_TIME};
+use crate::monitor::{Loss, Losses};
 use axum::Router;
 use axum::body::Body;
 use axum::http::Request;
@@ -40,11 +41,13 @@ struct Guests(VecDeque<(Known, AbortHandle)>);
 
 impl Guests {
     /// Whether there is room for one more now.
-    fn make_room(&mut self) -> bool {
+    fn make_room(&mut self, losses: &Losses) -> bool {
         self.0.retain(|(_, task)| !task.is_finished());
         if self.0.len() < CONNECTIONS {
             return true;
         }
+        // Either an old connection is closed, or the new one.
+        losses.record(Loss::ApiConnectionDropped, 1);
         let stranger = self.0.iter().position(|(known, _)| !known.0.load(Ordering::Relaxed));
         if let Some((_, task)) = stranger.and_then(|at| self.0.remove(at)) {
             task.abort();
@@ -60,6 +63,7 @@ pub async fn serve(
     tls: Option<TlsAcceptor>,
     app: Router,
     mut ends: watch::Receiver<bool>,
+    losses: &Losses,
 ) {
     let (mut open, mut guests) = (JoinSet::new(), Guests::default());
     loop {
@@ -68,7 +72,7 @@ pub async fn serve(
             Some(_) = open.join_next() => {}
             accepted = door.accept() => match accepted {
                 // Without room it is closed at once.
-                Ok(stream) if guests.make_room() => {
+                Ok(stream) if guests.make_room(losses) => {
                     let known = Known::default();
                     let talk = talk(stream, tls.clone(), app.clone(), known.clone(), ends.clone());
                     guests.0.push_back((known, open.spawn(talk)));

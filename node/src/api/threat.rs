@@ -5,6 +5,7 @@ use super::body::{Object, ids};
 use super::findings::{Change, Done, Many, severity, triage_many};
 use super::limits::EXPORT;
 use super::problem::Problem;
+use crate::monitor::Loss;
 use crate::operations::{ThreatView, level, status, voters};
 use crate::report::words::time;
 use axum::Json;
@@ -114,7 +115,10 @@ pub async fn export(
 ) -> Result<impl IntoResponse, Problem> {
     let severity = least.as_deref().map(severity).transpose()?;
     let wanted = Wanted { severity, open, most: EXPORT, ..Wanted::default() };
-    let all = api.findings.threats(wanted).await?.records;
+    let list = api.findings.threats(wanted).await?;
+    let omitted = list.matching.saturating_sub(EXPORT.into());
+    api.monitor.losses().record(Loss::ExportTruncated, omitted);
+    let all = list.records;
     let failed = |error: String| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error);
     let (kind, name, file) = match format {
         Form::Csv => ("text/csv", "csv", table(&all).map_err(|e| failed(e.to_string()))?),

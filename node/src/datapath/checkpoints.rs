@@ -12,6 +12,7 @@
 
 use super::limits::{COMMIT_STATES, PART_STATE_BYTES, STATES};
 use super::message::Checkpoint;
+use actors::losses::{Loss, Losses};
 use actors::ports::Threads;
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
@@ -28,6 +29,8 @@ pub type Mark = (u64, u64);
 pub struct Checkpoints {
     store: Arc<Store>,
     threads: Threads,
+    /// Counts entity history that is evicted or does not arrive.
+    pub losses: Losses,
     known: Mutex<BTreeMap<u32, Known>>,
 }
 
@@ -43,7 +46,7 @@ impl Checkpoints {
     ///
     /// # Errors
     /// When the store fails.
-    pub fn open(store: Arc<Store>, threads: Threads) -> Result<Self, Error> {
+    pub fn open(store: Arc<Store>, threads: Threads, losses: Losses) -> Result<Self, Error> {
         let mut known = BTreeMap::new();
         let view = store.view()?;
         for name in view.checkpoint_names(NAME)? {
@@ -55,7 +58,7 @@ impl Checkpoints {
                 known.insert(workload, Known { mark, written: STATES });
             }
         }
-        Ok(Self { store, threads, known: Mutex::new(known) })
+        Ok(Self { store, threads, losses, known: Mutex::new(known) })
     }
 
     /// Does something that waits for the disk, beside other tasks.
@@ -240,7 +243,7 @@ impl Checkpoints {
         all.sort_unstable();
         let old = all.into_iter().take(over).map(|(_, kind, key)| (workload, kind, key));
         let forget_entities = old.collect();
-        tracing::info!("workload {workload}: {over} entries of entities' state make room");
+        self.losses.record(Loss::EntityCheckpointEvicted, over as u64);
         self.store.commit(&Commit { forget_entities, ..Commit::default() })?;
         Ok(())
     }

@@ -5,6 +5,7 @@ use super::checkpoints::{Checkpoints, Mark};
 use super::limits::{ASK_HOLDERS_TIME, KEEP_TIME};
 use super::message::{DataRequest, DataResponse, decode_told, encode};
 use super::view::{ClusterView, Peer};
+use actors::losses::Loss;
 use cluster::fabric::{Fabric, Lane};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -59,7 +60,10 @@ pub async fn fetch(
         let mut after = None;
         loop {
             let told = ask(fabric, &peer, &DataRequest::Fetch { workload, after }, KEEP_TIME).await;
-            let Ok(DataResponse::Part(part)) = told else { break };
+            let Ok(DataResponse::Part(part)) = told else {
+                checkpoints.losses.record(Loss::EntityCheckpointIncomplete, 1);
+                break;
+            };
             after = part.states.last().map(|s| (s.kind, s.key));
             let more = !part.last && after.is_some();
             match checkpoints.aside(move |checkpoints| checkpoints.hold(&part)).await {

@@ -139,7 +139,7 @@ impl World {
             budget: Budget::PerMillion(10.0),
             patience: Duration::from_secs(1),
             sources: SourceNames::default(),
-            known: crate::recorder::known_threats(&store).unwrap(),
+            known: crate::recorder::known_threats(&store, &Default::default()).unwrap(),
             closes: true,
             models: ModelHost::new(self.bundle.clone()),
             learns: None,

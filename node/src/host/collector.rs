@@ -2,6 +2,7 @@
 //! finds no room while the collector is away is dropped: telemetry never holds up events.
 
 use super::outgoing::trusted;
+use crate::monitor::{Loss, Losses};
 use async_trait::async_trait;
 use opentelemetry::KeyValue;
 use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
@@ -23,9 +24,10 @@ pub struct Collector(Option<BatchSpanProcessor>);
 impl Collector {
     /// To the one at this address, for a node. Further headers are taken from
     /// `OTEL_EXPORTER_OTLP_HEADERS`, as other programs do.
-    pub fn new(endpoint: &str, node: &str, region: &str) -> Self {
+    pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
-        let client = Client { agent: agent(), url: url.clone(), away: AtomicBool::default() };
+        let client =
+            Client { agent: agent(), url: url.clone(), away: AtomicBool::default(), losses };
         let exporter =
             SpanExporter::builder().with_http().with_http_client(client).with_endpoint(url).build();
         let mut processor = match exporter {
@@ -80,6 +82,7 @@ struct Client {
     url: String,
     /// Whether somebody was told that it does not answer.
     away: AtomicBool,
+    losses: Losses,
 }
 
 #[async_trait]
@@ -92,6 +95,7 @@ impl HttpClient for Client {
             Ok(answer) => Some(format!("it answers with {}", answer.status())),
             Err(error) => Some(error.to_string()),
         };
+        self.losses.record(Loss::TraceExportFailed, u64::from(problem.is_some()));
         if self.away.swap(problem.is_some(), Relaxed) != problem.is_some() {
             match problem {
                 Some(why) => tracing::warn!("{} takes no traces: {why}", self.url),

@@ -92,7 +92,7 @@ pub fn detect<'a>(
             budget: settings.budget,
             patience: LIVE_PATIENCE,
             sources: SourceNames::default(),
-            known: recorder::known_threats(&store)?,
+            known: recorder::known_threats(&store, running.monitor.losses())?,
             closes: true,
             models,
             // What labels teach is laid over what is learnt here, see `teaching`.
@@ -148,7 +148,9 @@ fn edge(
 }
 
 fn health(config: &NodeConfig, running: &Running) -> Health {
-    running.monitor.register(running.member.replication().clone());
+    running.monitor.register_weak(running.member.replication());
+    running.monitor.register_weak(&running.events);
+    running.monitor.register_weak(&running.models);
     Health {
         monitor: Arc::clone(&running.monitor),
         fabric: Arc::clone(&running.fabric),
@@ -175,7 +177,7 @@ fn sinks(
         losses: running.monitor.losses().clone(),
         clock: Arc::clone(clock),
     });
-    running.monitor.register(sinks.clone());
+    running.monitor.register_weak(&sinks);
     sinks
 }
 
@@ -190,6 +192,7 @@ fn responses(
         cluster: Arc::clone(view),
         threats: Arc::clone(running.member.replication()),
         changed: running.changed.clone(),
+        losses: running.monitor.losses().clone(),
         outside: Arc::new(Machine {
             store: Arc::clone(&running.events),
             data: config.data.clone(),
@@ -242,6 +245,7 @@ fn teaching(
         host: parts.models.clone(),
         keeper: Arc::new(Bundles(Some(Arc::clone(store)))),
         threads: parts.threads,
+        losses: running.monitor.losses().clone(),
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::driving::Done;
 use super::{LOOK_EVERY, Responses};
+use crate::monitor::Loss;
 use response::actions::{Effect, Errand, Manner, Reply, Site, Step};
 use response::order::{Key, Order};
 use response::run::{Input, Undo};
@@ -36,7 +37,9 @@ impl Responses {
                 // It is kept with the variables that it sets.
                 let output = effects.iter_mut().map(|effect| std::mem::take(&mut effect.output));
                 let output = output.collect::<String>();
-                let output = if output.len() > OUTPUT_BYTES { String::new() } else { output };
+                let is_too_long = output.len() > OUTPUT_BYTES;
+                self.needs.losses.record(Loss::ResponseOutputDropped, u64::from(is_too_long));
+                let output = if is_too_long { String::new() } else { output };
                 (Input::Done { key, output }, effects)
             }
             Step::Failed(reason) => (Input::Failed { key, reason }, Vec::new()),

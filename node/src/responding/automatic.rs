@@ -3,6 +3,7 @@
 use super::known::Active;
 use super::message::Begin;
 use super::{AGAIN, Responses};
+use crate::monitor::Loss;
 use crate::report::words::time;
 use cluster::replication::Record;
 use regions::threats::Status;
@@ -74,6 +75,7 @@ impl Responses {
             let name = automatic.arm(record.entity.id());
             let Some(active) = playbooks.iter().find(|one| *one.name == *name) else {
                 tracing::warn!("playbook {name:?} has no active version");
+                self.needs.losses.record(Loss::AutomaticResponseFailed, 1);
                 continue;
             };
             self.begin_once(record.id, active, automatic.approval).await;
@@ -89,7 +91,7 @@ impl Responses {
         let hour = self.needs.clock.wall().plus_secs(-NEW);
         let latest = self.list().into_iter().filter(|run| run.by == BY && run.begun > time(hour));
         if latest.count() >= AN_HOUR {
-            tracing::warn!("{AN_HOUR} playbooks began by themselves within an hour: no more do");
+            self.needs.losses.record(Loss::AutomaticResponseLimit, 1);
             return;
         }
         let begin = Begin {
@@ -101,6 +103,7 @@ impl Responses {
         };
         if let Err(reason) = self.begin(begin, BY).await {
             tracing::warn!("{} is not run for finding {finding}: {reason}", active.name);
+            self.needs.losses.record(Loss::AutomaticResponseFailed, 1);
             sleep(AGAIN).await;
         }
     }

@@ -8,6 +8,7 @@ use super::message::{DocumentView, ModelResponse};
 use super::{Core, Error, blobs, lock};
 use crate::host::cluster_files as files;
 use crate::host::documents::{Documents, is_name, is_private, unpack};
+use crate::report::words::visible;
 use crate::responding;
 use crate::rules::Rules;
 use crate::sinks::config::{Config, target_of};
@@ -42,6 +43,14 @@ impl Given {
     pub fn new(files: Documents, rules: Arc<Rules>) -> Arc<Mutex<Self>> {
         let (problems, new, fewer, refused) = (BTreeMap::new(), Vec::new(), false, Vec::new());
         Arc::new(Mutex::new(Self { files, rules, problems, new, fewer, refused }))
+    }
+
+    /// Returns a warning for each document of the cluster that this node does not use.
+    pub(super) fn warnings(&self) -> Vec<String> {
+        let warning = |(name, (_, reason)): (&String, &(Hash, String))| {
+            format!("this node does not use {name}: {}; correct it or remove it", visible(reason))
+        };
+        self.problems.iter().map(warning).collect()
     }
 
     fn lacks(&self, name: &str, hash: Hash) -> bool {

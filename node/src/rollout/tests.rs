@@ -181,6 +181,7 @@ fn responses(member: &Member, store: &Arc<Store>, path: &Path) -> Arc<Responses>
         cluster: Arc::new(cluster_view(member)),
         threats: Arc::clone(member.replication()),
         changed: responding::Changed::new(1),
+        losses: Default::default(),
         outside: Arc::new(Machine { store: Arc::clone(store), data: path.to_owned() }),
         clock: Arc::new(SystemClock::start()),
     })

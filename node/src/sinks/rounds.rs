@@ -291,9 +291,9 @@ impl Rounds {
             (self.failed.contains(&story.id()), self.rejections.turn(story.lead))
         });
         let told: usize = stories.iter().map(Story::attacks).sum();
-        let mut held = 0;
-        for (sent, story) in stories.into_iter().enumerate() {
-            self.waits_for(all - sent + held);
+        let (mut held, mut pending) = (0, all);
+        for story in stories {
+            self.waits_for(pending);
             if self.must_wait(story.lead) {
                 held += 1;
                 continue;
@@ -314,12 +314,13 @@ impl Rounds {
                 }
             }
             self.failed.remove(&id);
+            pending -= story.attacks();
             self.window.1 += 1;
             self.mark(story.told());
         }
         self.rejections.end_round(held, clock.now());
         // What found no room is told when there is some.
-        self.waits_for(all - told + held);
+        self.waits_for(pending);
         Ok(Rest { whole: told == all, pause: pause.max(FOLD_EVERY) })
     }
 

@@ -91,6 +91,7 @@ impl Detecting {
                 cluster: Arc::new(cluster_view(member)),
                 threats: Arc::clone(member.replication()),
                 changed: responding::Changed::new(1),
+                losses: Default::default(),
                 outside: Arc::new(Actuators { at: self.at, seen: Arc::clone(&self.seen) }),
                 clock,
             });
@@ -112,7 +113,7 @@ impl Detecting {
             sources: sources.clone(),
             view: Arc::clone(&view),
         };
-        let known = recorder::known_threats(&self.store);
+        let known = recorder::known_threats(&self.store, &Default::default());
         let parts = known.map(|known| Parts {
             shards: 1,
             rules: Arc::new(Fixed(self.rules)),

@@ -55,7 +55,7 @@ fn a_replay_counts_nothing_twice() {
     let s = store();
     let mut c = one_of_each();
     s.commit(&c).unwrap();
-    assert_eq!(s.commit(&c).unwrap(), Committed { stale_counts: 1, stale_ledger: 1 });
+    assert_eq!(s.commit(&c).unwrap(), Committed { stale_counts: 1, stale_ledger: 1, evicted: 0 });
     c.counts[0].offset = 20;
     c.counts[0].count = 5;
     c.ledger[0] = entry("run1/a", 10, 20, 2);

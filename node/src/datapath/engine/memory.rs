@@ -12,6 +12,7 @@ use crate::datapath::checkpoints::Checkpoints;
 use crate::datapath::fetching::fetch;
 use crate::datapath::limits::{FETCH_TIME, RESTORED};
 use actors::detection::FeaturesMessage;
+use actors::losses::Loss;
 use detection::features::state::{Kind, Piece};
 use std::collections::{BTreeMap, BTreeSet};
 use store::EntityState;
@@ -65,7 +66,7 @@ impl Dealing {
             let fetching = fetch(&making.fabric, &making.view, &making.checkpoints, &new);
             match timeout(FETCH_TIME, fetching).await {
                 Ok(fetched) => fetched?,
-                Err(_) => tracing::warn!("not all checkpoints came in time from other nodes"),
+                Err(_) => making.parts.losses.record(Loss::EntityCheckpointIncomplete, 1),
             }
         }
         for (workload, epoch) in new {
@@ -100,8 +101,6 @@ impl Dealing {
         for (shard, pieces) in shards.into_iter().enumerate().filter(|(_, p)| !p.is_empty()) {
             self.dealer.shards[shard].send(FeaturesMessage::Restore(pieces)).await;
         }
-        if refused > 0 {
-            tracing::warn!("{refused} accounts and hosts begin anew: their state is not readable");
-        }
+        self.making.parts.losses.record(Loss::EntityStateUnreadable, refused);
     }
 }

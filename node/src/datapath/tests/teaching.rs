@@ -75,6 +75,7 @@ async fn a_finding_of_another_node_is_explained_and_its_label_teaches() {
         threats: Arc::clone(&threats),
         host: host.clone(),
         keeper,
+        losses: Default::default(),
         threads: Threads::default(),
     };
     let running = tokio::spawn(async move { teaching.run().await });
