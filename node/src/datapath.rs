@@ -235,7 +235,6 @@ impl DataPath {
             | DataRequest::Fetch { .. }
             | DataRequest::HourHeads { .. }
             | DataRequest::Hours(_)
-            | DataRequest::Examples(_)
                 if !is_node =>
             {
                 DataResponse::Refused("this is between nodes".into())
