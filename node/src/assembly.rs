@@ -411,6 +411,7 @@ fn threats_child(parts: &Parts, inbox: &Inbox<ThreatsMessage>) -> Child {
             exceptions: Arc::clone(&parts.exceptions),
             recorder: Arc::clone(&parts.recorder),
             watch: Arc::clone(&parts.watch),
+            losses: parts.losses.clone(),
             clock: Arc::clone(&parts.clock),
             observed,
         };
@@ -471,6 +472,7 @@ fn features_child(shard: &Shard, parts: &Parts) -> Child {
         let actor = Features {
             limits: Limits::per_shard(parts.shards),
             ensemble: ensemble.clone(),
+            losses: parts.losses.clone(),
             observed,
         };
         (actor, ())

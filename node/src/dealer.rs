@@ -157,7 +157,8 @@ impl Dealer {
         for (shard, rows) in rows {
             let (batch, around, bundle) = (Arc::clone(&batch), Arc::clone(&around), bundle.clone());
             let rules = Arc::clone(&rules);
-            let deal = Deal { batch, around, rows, parts, bundle, rules, read_at };
+            let discarded = self.surroundings.take_losses();
+            let deal = Deal { batch, around, discarded, rows, parts, bundle, rules, read_at };
             let to = &self.shards[shard];
             if let Err(refused) = to.try_send(FeaturesMessage::Deal(deal)) {
                 self.held_back += 1;

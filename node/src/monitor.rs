@@ -101,6 +101,7 @@ impl Reporter for Store {
 impl Reporter for Replication {
     fn poll(&self, losses: &Losses) {
         losses.raise_to(Loss::FindingStoreFull, self.status().turned_away);
+        losses.raise_to(Loss::FindingStoreCrowded, self.merged());
         losses.raise_to(Loss::FindingReplicaInvalid, self.invalid_records());
     }
 }

@@ -4,6 +4,7 @@
 //! running. A panic inside the rule engine costs that batch its matches and is reported.
 
 use super::messages::{Deal, EnsembleMessage, FeaturesMessage, Part};
+use crate::losses::{Loss, Losses};
 use crate::mailbox::{Envelope, Inbox, Slip};
 use crate::observe::Observed;
 use detection::engine::matches;
@@ -41,6 +42,8 @@ pub struct Features {
     pub limits: Limits,
     /// Who decides.
     pub ensemble: Inbox<EnsembleMessage>,
+    /// Counts what it discards.
+    pub losses: Losses,
     /// Where it publishes.
     pub observed: Observed<View>,
 }
@@ -73,7 +76,11 @@ impl Actor for Features {
                 // Whoever asked may be gone.
                 let _gone = tell.send(state.featurizer.take_changed());
             }
-            FeaturesMessage::Restore(pieces) => state.restore(&pieces),
+            FeaturesMessage::Restore(pieces) => {
+                let before = state.view.not_restored;
+                state.restore(&pieces);
+                self.losses.record(Loss::EntityStateUnreadable, state.view.not_restored - before);
+            }
         }
         self.observed.publish(state.view);
         Ok(())
@@ -103,9 +110,16 @@ impl Features {
         state: &mut State,
     ) -> Result<(), ActorProcessingErr> {
         let features = state.featurizer.extract(&deal.batch, deal.rows, &deal.around, deal.bundle);
+        let late = features.rows.iter().filter(|row| deal.around[**row as usize].late).count();
+        self.losses.record(Loss::EventLate, late as u64);
+        for tables in [deal.discarded, state.featurizer.take_losses()] {
+            self.losses.record(Loss::EntityStateEvicted, tables.evicted);
+            self.losses.record(Loss::WindowReset, tables.reset);
+        }
         let matching = AssertUnwindSafe(|| matches(&deal.rules, &features));
         let matched = catch_unwind(matching).unwrap_or_else(|_| {
             state.view.rule_panics += 1;
+            self.losses.record(Loss::RuleEngineFailed, features.rows.len() as u64);
             tracing::error!(batch = deal.batch.sequence, "the rule engine panicked");
             vec![Matched::default(); features.rows.len()]
         });

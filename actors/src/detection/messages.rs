@@ -6,7 +6,7 @@
 use crate::mailbox::Slip;
 use detection::bundle::Bundle;
 use detection::features::state::Piece;
-use detection::features::{Around, FeatureBatch};
+use detection::features::{Around, FeatureBatch, TableLosses};
 use detection::rules::{CorrelationInput, Matched, RuleSet};
 use detection::scorers::BatchScores;
 use std::sync::Arc;
@@ -35,6 +35,8 @@ pub struct Deal {
     pub batch: Arc<EventBatch>,
     /// What the node knows around each of its events.
     pub around: Arc<Vec<Around>>,
+    /// What the node-wide tables discarded since the last deal; one shard gets it, to count it.
+    pub discarded: TableLosses,
     /// The events of this shard.
     pub rows: Vec<u32>,
     /// Shards that get a part of this batch.

@@ -5,11 +5,12 @@ use super::messages::Decided;
 use super::models::{ADOPTION, Learner, train};
 use super::recorder::{Accounted, Record, Recorder};
 use super::watch::Watch;
+use crate::losses::{Loss, Losses};
 use crate::mailbox::{Envelope, Slip};
 use crate::observe::Observed;
 use crate::ports::Clock;
 use detection::exceptions::Exceptions;
-use detection::judgement::{Judged, Judgement, Settled};
+use detection::judgement::{Judged, Judgement, JudgementLosses, Settled};
 use detection::rules::RuleSet;
 use detection::tally::Tally;
 use learning::{Plan, Sample, Settings};
@@ -19,7 +20,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 use threat::limits::FIRST_EXAMPLES;
-use threat::{SourceNames, Threat, ThreatId, Timestamp};
+use threat::verdict::Absence;
+use threat::{SourceNames, Threat, ThreatId, Timestamp, Verdict, VerdictSource};
 use tokio::sync::oneshot;
 
 /// Verdict latencies kept to tell percentiles from: the latest minute at 100 batches a second.
@@ -117,6 +119,8 @@ pub struct Threats {
     pub watch: Arc<dyn Watch>,
     /// For latencies.
     pub clock: Arc<dyn Clock>,
+    /// Counts what it discards.
+    pub losses: Losses,
     /// Where it publishes.
     pub observed: Observed<View>,
 }
@@ -124,6 +128,8 @@ pub struct Threats {
 /// Its state.
 pub struct State {
     judgement: Judgement,
+    /// The losses of `judgement` that are counted already.
+    counted: JudgementLosses,
     sample: Sample,
     plan: Plan,
     /// The batch from which the last bundle that was announced is used.
@@ -142,10 +148,35 @@ pub struct State {
     view: View,
 }
 
+/// Returns whether only the rules decided on an event because detectors were late, down or failing.
+fn lacks_models(verdict: &Verdict) -> bool {
+    verdict.source == VerdictSource::Rules
+        && verdict.missing().any(|(_, reason)| reason != Absence::Learning)
+}
+
 impl Threats {
+    /// Counts what the judgement has discarded since the last call.
+    fn count_losses(&self, state: &mut State) {
+        let now = state.judgement.losses();
+        let before = std::mem::replace(&mut state.counted, now);
+        for (kind, count) in [
+            (Loss::FindingOverflow, now.folding.merged - before.folding.merged),
+            (Loss::FindingTableFull, now.folding.refused - before.folding.refused),
+            (Loss::FindingExampleDropped, now.examples - before.examples),
+            (Loss::CorrelationEvicted, now.correlation_groups - before.correlation_groups),
+            (Loss::CorrelationTruncated, now.correlation_entries - before.correlation_entries),
+            (Loss::WindowReset, now.correlation_resets - before.correlation_resets),
+            (Loss::BatchAbandoned, now.batches - before.batches),
+        ] {
+            self.losses.record(kind, count);
+        }
+    }
+
     async fn decided(&self, state: &mut State, decided: Decided) -> Result<(), ActorProcessingErr> {
         let Decided { features, verdicts, correlations, parts, read_at, slip } = decided;
         self.watch.decided(&features, &verdicts, self.clock.now().saturating_sub(read_at));
+        let unscored = verdicts.iter().filter(|verdict| lacks_models(verdict)).count();
+        self.losses.record(Loss::EventUnscored, unscored as u64);
         let batch = Arc::clone(&features.batch);
         let judged = verdicts
             .into_iter()
@@ -217,6 +248,7 @@ impl Threats {
             state.record.examples.push((id, *number, example));
             *number += 1;
         }
+        self.count_losses(state);
         self.learn(state, sequence, settled.lessons);
         if let Some(barrier) = state.barriers.remove(&state.next) {
             self.record(state, &barrier, false).await?;
@@ -314,6 +346,7 @@ impl Actor for Threats {
         judgement.restore(self.known.clone());
         Ok(State {
             judgement,
+            counted: JudgementLosses::default(),
             sample: Sample::default(),
             plan: Plan::default(),
             adopted: 0,

@@ -34,6 +34,44 @@ losses! {
     // Ingest
 
     // Detection
+    EventLate, "event_late",
+        "events that arrived over a minute after newer ones of the same host",
+        "they were analyzed; check that host's clock, and send old logs in order";
+    WindowReset, "window_reset",
+        "windows cleared for events that fit none of their timelines",
+        "sort logs by time before sending them, and correct wrong clocks";
+    EntityStateEvicted, "entity_state_evicted",
+        "entries of entity state evicted from full tables",
+        "expected during floods and scans; otherwise add nodes";
+    CorrelationEvicted, "correlation_evicted",
+        "correlation groups evicted from the full table",
+        "expected during floods; otherwise narrow the rules that correlations count";
+    CorrelationTruncated, "correlation_truncated",
+        "events dropped from full correlation windows",
+        "shorten the correlation's `timespan`, or group by more fields";
+    EventUnscored, "event_unscored",
+        "events that only rules analyzed because detectors were late or failing",
+        "give the node more CPU; `watchfire actors` shows failing detectors";
+    RuleEngineFailed, "rule_engine_failed",
+        "events that no rule saw because the rule engine failed",
+        "please report this with the log and your own rules";
+    BatchAbandoned, "batch_abandoned",
+        "batches given up because a shard never answered",
+        "please report this with the log";
+    FindingOverflow, "finding_overflow",
+        "events merged into an overflow finding because their class or sender has too \
+         many findings",
+        "look at the findings of `many sources`, and add an exception for the noise";
+    FindingTableFull, "finding_table_full",
+        "events that got no finding because too many findings are open",
+        "analyze fewer hours of logs at a time";
+    FindingStoreCrowded, "finding_store_crowded",
+        "findings merged into an overflow finding because their class or sender crowds \
+         the finding store",
+        "close handled findings, or lower `retention_days`";
+    FindingExampleDropped, "finding_example_dropped",
+        "events with new evidence that were not kept as examples",
+        "read the original log for that entity and hour";
 
     // Findings
     FindingStoreFull, "finding_store_full",

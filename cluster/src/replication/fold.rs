@@ -14,6 +14,11 @@ use tokio::task::JoinSet;
 use tokio::time::{Instant, timeout_at};
 
 impl Replication {
+    /// Returns how often a record made here joined an overflow finding since the start.
+    pub fn merged(&self) -> u64 {
+        lock(&self.held).state.merged()
+    }
+
     /// Joins records that were made here, and returns once they are on this node's disk. Others are
     /// told soon.
     ///
