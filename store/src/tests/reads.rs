@@ -78,10 +78,10 @@ fn a_refused_commit_leaves_nothing() {
     let id = threat(4, 3).id;
     let far = Commit {
         checkpoints: overlap.checkpoints,
-        examples: vec![(id, 3, example())],
+        examples: vec![(id, 256, example())],
         ..Commit::default()
     };
-    assert!(matches!(s.commit(&far), Err(Error::Limit { found: 3, limit: 2, .. })));
+    assert!(matches!(s.commit(&far), Err(Error::Limit { found: 256, limit: 255, .. })));
     assert_eq!(s.view().unwrap().checkpoint("source/a").unwrap().unwrap(), b"position 10");
     // Neither was fatal.
     s.commit(&Commit { durable: true, ..Commit::default() }).unwrap();

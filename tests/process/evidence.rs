@@ -1,0 +1,149 @@
+//! Every matched rule stays visible, and every incident keeps its own host and severity.
+
+use crate::api::{API, admin, ask};
+use crate::cluster::{Up, ports, until};
+use crate::floods::{failure, findings, json, output, sshd};
+use serde_json::{Value, json};
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
+use std::path::Path;
+
+/// Rules that match in one finding: more than a replicated record lists.
+const RULES: usize = 40;
+
+/// Hosts whose log is cleared: more than the summary and the console show at once.
+const HOSTS: usize = 30;
+
+const SUCCESS: &str = "Logon succeeded after many failures";
+
+fn windows(second: usize, host: &str, id: usize) -> String {
+    let time = format!("2026-01-05T08:{:02}:{:02}Z", second / 60, second % 60);
+    // Events are routed by account, so that one finding has examples on several nodes.
+    let user = format!("user{second}");
+    let record = json!({
+        "EventTime": time, "Hostname": host, "EventID": id, "Channel": "Security",
+        "SourceName": "Microsoft-Windows-Eventlog", "SubjectUserName": user,
+    });
+    format!("{record}\n")
+}
+
+/// Writes logs in which ws0 is cleared four times before `RULES` other rules match on it, other
+/// hosts are cleared once, and a password is guessed at last. Also writes those rules.
+fn write_logs(at: &Path) {
+    let cleared = (0..3).map(|n| windows(n, "ws0", 1102));
+    let hosts = (0..HOSTS).map(|n| windows(10 + n, &format!("ws{n}"), 1102));
+    let attack = (0..RULES).map(|n| windows(100 + n, "ws0", 9_000 + n));
+    let log: String = cleared.chain(hosts).chain(attack).collect();
+    std::fs::write(at.join("windows.json"), log).unwrap();
+    let rule = |n| {
+        format!(
+            "---\ntitle: Step {n:02}\ntags: [attack.t1562.{n:03}]\nlevel: medium\n\
+             logsource: {{ product: windows }}\n\
+             detection: {{ selection: {{ EventID: {} }}, condition: selection }}\n",
+            9_000 + n
+        )
+    };
+    std::fs::write(at.join("steps.yml"), (0..RULES).map(rule).collect::<String>()).unwrap();
+    let guesses: String = (0..100).map(|secs| failure(secs, "45.2.0.3")).collect();
+    let success = sshd(100, "web1", "Accepted password for root from 45.2.0.3");
+    std::fs::write(at.join("auth.log"), guesses + &success).unwrap();
+}
+
+fn assert_names_every_step(text: &str) {
+    for n in 0..RULES {
+        assert!(text.contains(&format!("Step {n:02}")), "rule {n}: {text}");
+        assert!(text.contains(&format!("T1562.{n:03}")), "technique {n}: {text}");
+    }
+}
+
+fn finding_id(at: &Path, entity: &str, place: &[&str]) -> String {
+    until("the finding is listed", || {
+        let found = findings(at, &[&["--entity", entity], place].concat());
+        Some(found.first()?["id"].as_str()?.to_owned())
+    })
+}
+
+/// Asserts that each host and the guesser have a high incident of their own.
+fn assert_separate(incidents: &Value) {
+    let incidents = incidents.as_array().unwrap();
+    assert_eq!(incidents.len(), HOSTS + 1);
+    assert!(incidents.iter().all(|one| one["actor_count"] == 1 && one["severity"] == "High"));
+}
+
+#[test]
+fn detect_shows_every_rule_and_every_incident() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    write_logs(at);
+    let detect = ["detect", "--rules", "steps.yml", "windows.json", "auth.log"];
+    let summary = output(at, &[&detect[..], &["--output", "found.jsonl"]].concat());
+    let summary = summary.split_whitespace().collect::<Vec<_>>().join(" ");
+    assert!((0..HOSTS).all(|n| summary.contains(&format!("Host ws{n}:"))), "{summary}");
+    assert_names_every_step(&summary);
+    assert!(summary.contains(SUCCESS), "{summary}");
+    assert_names_every_step(&std::fs::read_to_string(at.join("found.jsonl")).unwrap());
+
+    let id = finding_id(at, "ws0", &["--state"]);
+    assert_names_every_step(&output(at, &["explain", &id]));
+    assert_names_every_step(&output(at, &["threats", "show", &id, "--state"]));
+    assert_separate(&json(at, &["threats", "incidents", "--state", "--output", "json"]));
+    let page = output(at, &["threats", "incidents", "--state", "--limit", "5", "--offset", "20"]);
+    assert!(page.ends_with("5 of 31 incidents; next page: --offset 25\n"), "{page}");
+
+    // A later run numbers its examples from the start, and must not replace the only ones of rules.
+    let later: String = (0..3).map(|n| windows(200 + n, "ws0", 9_000)).collect();
+    std::fs::write(at.join("later.json"), later).unwrap();
+    output(at, &["detect", "--rules", "steps.yml", "later.json"]);
+    assert!(output(at, &["threats", "show", &id, "--state"]).contains("Security log cleared"));
+}
+
+fn console_page(port: u16, path: &str, session: &str) -> String {
+    let mut stream = TcpStream::connect(("127.0.0.1", port + API)).unwrap();
+    let head = format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{session}");
+    stream.write_all(format!("{head}\r\n\r\n").as_bytes()).unwrap();
+    let mut page = String::new();
+    stream.read_to_string(&mut page).unwrap();
+    page
+}
+
+#[test]
+fn three_nodes_show_every_rule_and_every_incident() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(17));
+    write_logs(at);
+    let _up = Up::start(at, port, &[]);
+    let (session, cluster) = (admin(at, port), ["--cluster", "watchfire-cluster/operator.toml"]);
+    output(at, &[&["rules", "add", "steps.yml"], &cluster[..]].concat());
+    // Nodes adopt the rules one by one. A log under a new name is analyzed anew.
+    let mut round = 0;
+    output(at, &["send", "auth.log"]);
+    until("all nodes use the rules", || {
+        round += 1;
+        let name = format!("windows-{round}.json");
+        std::fs::copy(at.join("windows.json"), at.join(&name)).unwrap();
+        output(at, &["send", &name]);
+        let shown = output(at, &["threats", "show", &finding_id(at, "ws0", &[])]);
+        (0..RULES).all(|n| shown.contains(&format!("T1562.{n:03}"))).then_some(())
+    });
+
+    let get = |node, path: &str| ask(node, &format!("GET {path}"), &session, &Value::Null).unwrap();
+    for (node, name) in (port..).zip(["eu-1", "us-1", "ap-1"]) {
+        let all = until("the node has all incidents", || {
+            Some(get(node, "/api/v1/incidents").2).filter(|all| all.get(HOSTS).is_some())
+        });
+        assert_separate(&all);
+        let (_, head, page) = get(node, "/api/v1/incidents?limit=5&offset=28");
+        assert!(head.contains("x-total-count: 31"), "{head}");
+        assert_eq!(page.as_array().unwrap().len(), 3);
+
+        let id = finding_id(at, "ws0", &["--node", name]);
+        assert_names_every_step(&output(at, &["threats", "show", &id, "--node", name]));
+        let explanation = get(node, &format!("/api/v1/findings/{id}/explanation")).2;
+        assert_names_every_step(&explanation["matched_rules"].to_string());
+        assert_names_every_step(&console_page(node, &format!("/threats/{id}"), &session));
+    }
+    let id = finding_id(at, "45.2.0.3", &[]);
+    let page = console_page(port, &format!("/threats/{id}"), &session);
+    assert!(page.contains(SUCCESS) && page.contains("Accepted password for root"), "{page}");
+    assert!(console_page(port, "/?from=20", &session).contains("21 to 31 of 31"));
+}
