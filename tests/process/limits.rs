@@ -90,7 +90,7 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let file = |name: &str| at.join("watchfire-cluster").join(name);
     let config = std::fs::read_to_string(file("eu-1.toml")).unwrap();
     std::fs::write(file("eu-1.toml"), config + &traces).unwrap();
-    std::fs::write(file("eu-1/audit.jsonl"), "damaged\n").unwrap();
+    std::fs::write(file("eu-1/audit.jsonl"), "damaged\nlines\n").unwrap();
     let _up = Up::start(at, port, &["--regions", "eu"]);
     let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
     std::fs::write(at.join("response.toml"), automatic).unwrap();

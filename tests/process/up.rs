@@ -1,6 +1,6 @@
 //! `up` resumes a cluster with the user's edits and without removed nodes.
 
-use crate::cluster::{Up, ports, run, text, until};
+use crate::cluster::{Up, leader, ports, run, text, until};
 use crate::command::signal;
 use std::fs;
 
@@ -34,14 +34,14 @@ fn cluster_resumes_without_a_removed_node() {
     let folder = tempfile::tempdir().unwrap();
     let (at, port) = (folder.path(), ports(16));
     let up = Up::start(at, port, &[]);
-    // The first node is the one that commands ask first.
-    for change in ["demote", "remove"] {
-        until(change, || run(at, &["cluster", change, "eu-1"]).status.success().then_some(()));
-    }
+    // A leader cannot be removed.
+    let leader = until("there is a leader", || leader(at));
+    let name = if leader == "us-1" { "ap-1" } else { "us-1" };
+    until("it is removed", || run(at, &["cluster", "remove", name]).status.success().then_some(()));
     stop(up);
     let _up = Up::start(at, port, &[]);
     let output = fs::read_to_string(at.join("up.out")).unwrap();
-    assert!(output.contains("eu-1 was removed from the cluster"), "{output}");
+    assert!(output.contains(&format!("{name} was removed from the cluster")), "{output}");
     let status = run(at, &["cluster", "status"]);
-    assert!(status.status.success() && !text(&status.stdout).contains("eu-1"), "{status:?}");
+    assert!(status.status.success() && !text(&status.stdout).contains(name), "{status:?}");
 }
