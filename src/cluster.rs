@@ -4,7 +4,7 @@ use crate::asking::{Common, Output, print_json, say, say_one};
 use anyhow::Result;
 use clap::{Args, Subcommand};
 use node::membership::NodeStatus;
-use node::operations::{Answers, MembershipChange, Outcome};
+use node::operations::{Answers, MemberStatus, MembershipChange, Outcome};
 use node::steward::message::HealthView;
 use serde_json::json;
 use std::collections::{BTreeMap, BTreeSet};
@@ -27,7 +27,7 @@ Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Cluster {
-    /// Show the health of each member: serving, durable, role, log position, and what will hurt it
+    /// Show the health of each member: serving, durable, role, log position, release, and what will hurt it
     Status(Common),
     /// List the members of the cluster
     Members(Common),
@@ -115,12 +115,14 @@ pub fn run(what: &Cluster) -> Result<ExitCode> {
 
 async fn status(common: &Common) -> Result<ExitCode> {
     let cluster = common.open()?;
-    let (answers, health) = tokio::join!(cluster.statuses(), cluster.health());
+    let (answers, health) = tokio::join!(cluster.member_statuses(), cluster.health());
     let (answers, health) = (answers?, health.unwrap_or_default());
     let known = |(name, told): (String, Result<HealthView, _>)| Some((name, told.ok()?));
     let health: BTreeMap<String, HealthView> = health.into_iter().filter_map(known).collect();
+    let is_healthy = |member: &MemberStatus| member.status.serving && member.status.durable;
+    let all = answers.values().all(|said| said.as_ref().is_ok_and(is_healthy));
     if common.output == Output::Json {
-        let value = |(name, said): (&String, &Result<NodeStatus, _>)| {
+        let value = |(name, said): (&String, &Result<MemberStatus, _>)| {
             let mut value = match said {
                 Ok(status) => json!(status),
                 Err(why) => json!({ "name": name, "unreachable": format!("{why}") }),
@@ -133,10 +135,13 @@ async fn status(common: &Common) -> Result<ExitCode> {
         };
         print_json(&answers.iter().map(value).collect())?;
     } else {
+        let releases = release_table(&answers);
+        let own = |(name, said): (String, Result<MemberStatus, _>)| (name, said.map(|m| m.status));
+        let answers: Answers<NodeStatus> = answers.into_iter().map(own).collect();
         print(&answers);
+        println!("\n{releases}");
         print_health(answers.keys(), &health);
     }
-    let all = answers.values().all(|said| said.as_ref().is_ok_and(|s| s.serving && s.durable));
     Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
@@ -174,6 +179,25 @@ pub fn print(answers: &Answers<NodeStatus>) {
     if digests.len() > applied.len() {
         println!("THE CONTROL LOG DIFFERS between nodes at the same index: please report this");
     }
+}
+
+/// Returns a table of the members' releases, with advice for those that need an upgrade.
+fn release_table(answers: &Answers<MemberStatus>) -> String {
+    let newest = answers.values().flatten().filter_map(|member| member.feature_level).max();
+    let mut lines = vec![format!("{:12} {:8} feature level", "node", "release")];
+    for member in answers.values().flatten() {
+        let (name, release) = (&member.status.name, member.release.as_deref().unwrap_or("-"));
+        let level = member.feature_level.map_or("-".into(), |level| level.to_string());
+        let is_older = member.feature_level.is_some() && member.feature_level < newest;
+        let advice = match (member.status.serving, is_older) {
+            (true, false) => "",
+            (true, true) => "  newer features wait for its upgrade",
+            (false, true) => "  does not apply the control log: upgrade it",
+            (false, false) => "  does not apply the control log: see its own log",
+        };
+        lines.push(format!("{name:12} {release:8} {level}{advice}"));
+    }
+    lines.join("\n")
 }
 
 const fn days(seconds: u64) -> u64 {

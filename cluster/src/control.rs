@@ -5,6 +5,7 @@ use crate::coordinator::{Beat, Moves, View};
 use crate::fabric::{Error as LinkError, Fabric, Lane};
 use crate::replication::{Page, Query, Record, Said, ThreatsStatus};
 use regions::control_log::{Access, Reach, Reply, Request, audit};
+use regions::features::Level;
 use regions::lease::{self, Renewal};
 use regions::orders::Order;
 use serde::{Deserialize, Serialize};
@@ -19,6 +20,9 @@ const VERSION: u8 = 3;
 
 /// Pause before a node that knows of no leader is asked again.
 const NO_LEADER_PAUSE: Duration = Duration::from_millis(50);
+
+/// How every release starts its refusal of a request that it cannot decode.
+pub(crate) const UNDECODABLE: &str = "not a message";
 
 /// What a node is asked.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -116,6 +120,8 @@ pub enum ControlRequest {
     },
     /// The regions that those who may sign in are limited to. The leader answers.
     Reach,
+    /// The node's release and feature level. See [`capabilities`].
+    Capabilities,
 }
 
 /// What a node says.
@@ -166,6 +172,17 @@ pub enum ControlResponse {
     Audit(audit::Link, Vec<(u64, audit::Entry, audit::Link)>),
     /// The regions that those who may sign in are limited to.
     Reach(Box<Reach>),
+    /// The node's release and feature level.
+    Capabilities(Capabilities),
+}
+
+/// What a node supports. Every later release must decode this, so its fields never change.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Capabilities {
+    /// The version of its program; none for releases that do not advertise it.
+    pub release: Option<String>,
+    /// The feature level that it supports.
+    pub level: Level,
 }
 
 /// How it is with a node, as it sees it.
@@ -193,7 +210,7 @@ pub struct NodeStatus {
     pub applied: u64,
     /// The last index of its snapshot.
     pub snapshot: Option<u64>,
-    /// The first light: it answers.
+    /// The first light: it answers, and applies the control log.
     pub serving: bool,
     /// The second light: what it is told now is kept by a majority.
     pub durable: bool,
@@ -282,6 +299,36 @@ pub(crate) async fn ask_node(
 ) -> Result<ControlResponse, Error> {
     let answer = fabric.ask(address, node, Lane::Control, encode(ask)?, within).await?;
     Ok(decode(&answer)?)
+}
+
+/// Returns the capabilities of the node at `address`; `node` is its id, or 0 for any. The level of
+/// a release that advertises none is inferred from the requests that it can decode.
+///
+/// # Errors
+/// [`Error::Link`], [`Error::Codec`], [`Error::Refused`].
+pub fn capabilities<'a>(
+    fabric: &'a Fabric,
+    address: &'a str,
+    node: u64,
+    within: Duration,
+) -> BoxFuture<'a, Result<Capabilities, Error>> {
+    Box::pin(async move {
+        let until = Instant::now() + within;
+        match ask_node(fabric, address, node, &ControlRequest::Capabilities, within).await? {
+            ControlResponse::Capabilities(capabilities) => return Ok(capabilities),
+            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => {}
+            ControlResponse::Refused(reason) => return Err(Error::Refused(reason)),
+            other => return Err(Error::Refused(format!("unexpected answer: {other:?}"))),
+        }
+        // The last request that level 2 added. Any other answer, even a refusal, shows that the
+        // node decoded it.
+        let left = until.saturating_duration_since(Instant::now());
+        let level = match ask_node(fabric, address, node, &ControlRequest::Reach, left).await? {
+            ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE) => Level::BASE,
+            _ => Level::LEGACY,
+        };
+        Ok(Capabilities { release: None, level })
+    })
 }
 
 /// How long one node is waited for at least, while there is time for others: a handshake over the

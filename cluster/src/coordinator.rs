@@ -10,6 +10,7 @@ mod clock;
 mod duties;
 pub mod limits;
 mod ownership;
+mod progress;
 mod table;
 mod view;
 
@@ -64,6 +65,8 @@ pub struct Coordinator {
     balanced: Duration,
     /// Workloads that should move and have nowhere to go, with the reason.
     unplaced: BTreeMap<u32, String>,
+    /// Members that are behind this leader's log.
+    progress: progress::Progress,
 }
 
 impl Coordinator {
@@ -87,6 +90,7 @@ impl Coordinator {
             sound: None,
             balanced: Duration::ZERO,
             unplaced: BTreeMap::new(),
+            progress: progress::Progress::default(),
         }
     }
 
@@ -264,7 +268,9 @@ impl Coordinator {
     /// has heard one another for [`QUIET`](limits::QUIET), who is not there yet may just be late.
     fn failed(&self, now: Duration) -> BTreeSet<Subject> {
         let settled = self.sound.is_some_and(|since| now.saturating_sub(since) >= limits::QUIET);
-        if settled { self.agreement.failed(now) } else { BTreeSet::new() }
+        let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };
+        failed.extend(self.progress.stalled().iter().map(|id| Subject::Node(*id)));
+        failed
     }
 
     fn is_alive(&self, node: u64) -> bool {

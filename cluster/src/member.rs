@@ -7,6 +7,7 @@ mod asking;
 mod coordination;
 mod gossip;
 mod links;
+mod negotiation;
 mod notes;
 mod permissions;
 mod restored;
@@ -25,6 +26,7 @@ use asking::Asking;
 use gossip::{peers, replication_of};
 use links::Links;
 use regions::control_log::{Command, Reply};
+use regions::features::Feature;
 use std::collections::BTreeMap;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -248,6 +250,11 @@ impl Member {
         Box::pin(async move { self.inner.command(command).await })
     }
 
+    /// Returns whether every member is known to support `feature`.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.inner.supports(feature)
+    }
+
     /// The threats that it shares with others.
     pub fn replication(&self) -> &Arc<Replication> {
         &self.inner.replication
@@ -345,7 +352,7 @@ impl Inner {
             last_log: status.last_log,
             applied,
             snapshot: status.snapshot,
-            serving: true,
+            serving: status.role != consensus::Role::Stopped && !self.responder.is_rejecting(),
             durable,
             voters: status.voters,
             digest,

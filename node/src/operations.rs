@@ -26,6 +26,7 @@ mod playbooks;
 mod regions;
 mod responses;
 mod sources;
+mod status;
 mod survey;
 mod threats;
 mod workloads;
@@ -43,6 +44,7 @@ pub use members::{Barred, MembershipChange, MembershipPlan};
 pub use playbooks::Published;
 pub use regions::{MovePlan, Moved, NodeInRegion, RegionStatus, RegionsStatus, WorkloadStatus};
 pub use sources::Judged;
+pub use status::MemberStatus;
 pub use survey::{Says, Seat, Survey};
 pub use threats::{ThreatList, ThreatView, changes, classification, level, status, voters};
 

@@ -9,7 +9,7 @@ use redb::{Durability, ReadTransaction, ReadableDatabase, StorageBackend, WriteT
 use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-pub use crate::migrate::{Schema, Step};
+pub use crate::migrate::{Schema, Step, raise_schema};
 
 /// A file, held by this process. Share it by reference: reads run beside the one writer.
 #[derive(Debug)]
@@ -39,6 +39,15 @@ impl Database {
     /// [`Error::InUse`] when another process has it open, [`Error::Corrupt`] when a page or record
     /// fails its checksum, [`Error::Newer`] when a newer build wrote it.
     pub fn open(path: &Path, schema: &Schema, cache: usize) -> Result<Self> {
+        Self::open_up_to(path, schema, 0, cache)
+    }
+
+    /// Opens the file as [`Self::open`] does, but also accepts schema numbers up to `newest`, which
+    /// need no migration and are only written by [`raise_schema`].
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    pub fn open_up_to(path: &Path, schema: &Schema, newest: u32, cache: usize) -> Result<Self> {
         file::make_folder(path)?;
         let lock = Lock::take(path)?;
         if !path.try_exists().map_err(Error::files(path))? {
@@ -54,7 +63,7 @@ impl Database {
             Error::InUse { holder, .. } => Error::InUse { path: path.to_owned(), holder },
             other => other,
         })?;
-        Self::new(db, schema, Some(lock))
+        Self::new(db, schema, newest, Some(lock))
     }
 
     /// Opens or creates the state on any backend, for tests and simulations. Its first creation is
@@ -63,12 +72,24 @@ impl Database {
     /// # Errors
     /// As [`Self::open`].
     pub fn with_backend(backend: impl StorageBackend, schema: &Schema) -> Result<Self> {
-        let db = builder(CACHE_BYTES_SIMULATED).create_with_backend(backend)?;
-        Self::new(db, schema, None)
+        Self::with_backend_up_to(backend, schema, 0)
     }
 
-    fn new(db: redb::Database, schema: &Schema, lock: Option<Lock>) -> Result<Self> {
-        let incarnation = migrate(&db, schema)?;
+    /// Opens the state as [`Self::with_backend`] does, with `newest` as in [`Self::open_up_to`].
+    ///
+    /// # Errors
+    /// As [`Self::open`].
+    pub fn with_backend_up_to(
+        backend: impl StorageBackend,
+        schema: &Schema,
+        newest: u32,
+    ) -> Result<Self> {
+        let db = builder(CACHE_BYTES_SIMULATED).create_with_backend(backend)?;
+        Self::new(db, schema, newest, None)
+    }
+
+    fn new(db: redb::Database, schema: &Schema, newest: u32, lock: Option<Lock>) -> Result<Self> {
+        let incarnation = migrate(&db, schema, newest)?;
         Ok(Self { db, incarnation, failed: AtomicBool::new(false), _lock: lock })
     }
 

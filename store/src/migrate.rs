@@ -34,13 +34,14 @@ pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], create: tables:
 
 /// Creates the tables of a new file, or brings an older one up; then counts one opening more.
 /// Returns the incarnation.
-pub(crate) fn migrate(db: &Database, schema: &Schema) -> Result<u64> {
+pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64> {
     let Schema { first, steps, .. } = *schema;
-    let known = first + steps.len() as u32;
+    let migrated = first + steps.len() as u32;
+    let known = migrated.max(newest);
     let mut txn = db.begin_write()?;
     txn.set_two_phase_commit(true);
     let found = meta::get(&txn.open_table(meta::TABLE)?, meta::SCHEMA)?;
-    let found = found.map_or(Ok(known), |v| {
+    let found = found.map_or(Ok(migrated), |v| {
         u32::try_from(v).map_err(|_| Error::Newer { found: u32::MAX, known })
     })?;
     if found > known {
@@ -56,12 +57,25 @@ pub(crate) fn migrate(db: &Database, schema: &Schema) -> Result<u64> {
     let incarnation = {
         let mut table = txn.open_table(meta::TABLE)?;
         let next = meta::get(&table, meta::INCARNATION)?.unwrap_or(0) + 1;
-        meta::put(&mut table, meta::SCHEMA, u64::from(known))?;
+        meta::put(&mut table, meta::SCHEMA, u64::from(migrated.max(found)))?;
         meta::put(&mut table, meta::INCARNATION, next)?;
         next
     };
     txn.commit()?;
     Ok(incarnation)
+}
+
+/// Raises the file's schema number to at least `schema`, so that older builds report the file as
+/// newer instead of failing on its records.
+///
+/// # Errors
+/// When the disk fails.
+pub fn raise_schema(txn: &WriteTransaction, schema: u32) -> Result<()> {
+    let mut table = txn.open_table(meta::TABLE)?;
+    if meta::get(&table, meta::SCHEMA)? < Some(u64::from(schema)) {
+        meta::put(&mut table, meta::SCHEMA, u64::from(schema))?;
+    }
+    Ok(())
 }
 
 #[cfg(test)]
@@ -125,14 +139,14 @@ mod tests {
         let disk = SimDisk::new(1);
         let db = Database::builder().create_with_backend(disk.backend()).unwrap();
         bare(&db);
-        assert_eq!(migrate(&db, &of(&[seal])).unwrap(), 1);
+        assert_eq!(migrate(&db, &of(&[seal]), 0).unwrap(), 1);
         assert_eq!(names(&db), ["a", "b"]);
-        assert_eq!(migrate(&db, &of(&[seal, rename])).unwrap(), 2);
-        assert_eq!(migrate(&db, &of(&[seal, rename])).unwrap(), 3);
+        assert_eq!(migrate(&db, &of(&[seal, rename]), 0).unwrap(), 2);
+        assert_eq!(migrate(&db, &of(&[seal, rename]), 0).unwrap(), 3);
         assert_eq!(names(&db), ["source/a", "source/b"]);
         let read = db.begin_read().unwrap();
         assert_eq!(checkpoints::get(&read, "source/b").unwrap().unwrap(), b"two");
-        let newer = migrate(&db, &of(&[seal])).unwrap_err();
+        let newer = migrate(&db, &of(&[seal]), 0).unwrap_err();
         assert!(matches!(newer, Error::Newer { found: 2, known: 1 }), "{newer}");
     }
 
@@ -144,7 +158,7 @@ mod tests {
             let db = Database::builder().create_with_backend(disk.backend()).unwrap();
             bare(&db);
             disk.cut_after(seed % 30);
-            let _ = migrate(&db, &of(&[seal, rename]));
+            let _ = migrate(&db, &of(&[seal, rename]), 0);
             disk.power_cut();
             drop(db);
             let db = Database::builder().create_with_backend(disk.backend()).unwrap();
@@ -157,7 +171,7 @@ mod tests {
                 new += 1;
                 assert_eq!(names(&db), ["source/a", "source/b"], "seed {seed}");
             }
-            migrate(&db, &of(&[seal, rename])).unwrap();
+            migrate(&db, &of(&[seal, rename]), 0).unwrap();
             assert_eq!(names(&db), ["source/a", "source/b"]);
         }
         assert!(old > 0 && new > 0, "the cuts must hit both sides: {old} old, {new} new");

@@ -3,10 +3,9 @@
 use super::beats::Beats;
 use super::participation::{Participates, Participation};
 use super::storage::{Promise, Stored, Watch};
-use super::types::{NodeId, Raft, Types};
+use super::types::{Entry, NodeId, Raft, Types};
 use super::wire::{Peer, Wire, WireError};
 use crate::BoxFuture;
-use openraft::BasicNode;
 use openraft::error::{
     InstallSnapshotError, NetworkError, RPCError, RaftError, RemoteError, SnapshotMismatch,
     Unreachable,
@@ -16,8 +15,11 @@ use openraft::raft::{
     AppendEntriesRequest, AppendEntriesResponse, InstallSnapshotRequest, InstallSnapshotResponse,
     VoteRequest, VoteResponse,
 };
+use openraft::{BasicNode, EntryPayload};
+use regions::features::Level;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 use threat::codec;
 use tokio::time::Instant;
@@ -60,15 +62,48 @@ pub struct Responder {
     raft: Raft,
     watch: Option<Arc<dyn Watch>>,
     participates: Participates,
+    level: Level,
+    is_rejecting: Arc<AtomicBool>,
 }
 
 impl Responder {
-    pub(super) const fn new(
+    pub(super) fn new(
         raft: Raft,
         watch: Option<Arc<dyn Watch>>,
         participates: Participates,
+        level: Level,
     ) -> Self {
-        Self { raft, watch, participates }
+        Self { raft, watch, participates, level, is_rejecting: Arc::default() }
+    }
+
+    /// Returns whether the leader sent entries that this node cannot read, and none that it could
+    /// read since.
+    pub fn is_rejecting(&self) -> bool {
+        self.is_rejecting.load(Ordering::Relaxed)
+    }
+
+    /// Decodes a call, unless it is damaged or has entries above this node's feature level.
+    fn decode(&self, from: NodeId, request: &[u8]) -> Option<Call> {
+        let is_supported = |entry: &Entry| match &entry.payload {
+            EntryPayload::Normal(batch) => {
+                batch.0.iter().all(|request| request.command.feature().level() <= self.level)
+            }
+            EntryPayload::Blank | EntryPayload::Membership(_) => true,
+        };
+        let call = codec::decode(VERSION, request).ok().filter(|call| match call {
+            Call::Append(rpc) => rpc.entries.iter().all(is_supported),
+            Call::Vote(_) | Call::Snapshot(_) => true,
+        });
+        match &call {
+            None if self.raft.metrics().borrow().current_leader == Some(from) => {
+                self.is_rejecting.store(true, Ordering::Relaxed);
+            }
+            Some(Call::Append(rpc)) if !rpc.entries.is_empty() => {
+                self.is_rejecting.store(false, Ordering::Relaxed);
+            }
+            _ => {}
+        }
+        call
     }
 
     fn promises(&self, promise: Promise) {
@@ -101,7 +136,7 @@ impl Responder {
     /// does what speaks in the name of another: candidates and leaders speak for themselves.
     pub fn answer<'a>(&'a self, from: NodeId, request: &'a [u8]) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
-            let Ok(call) = codec::decode::<Call>(VERSION, request) else { return Vec::new() };
+            let Some(call) = self.decode(from, request) else { return Vec::new() };
             let vote = match &call {
                 Call::Append(rpc) => &rpc.vote,
                 Call::Vote(rpc) => &rpc.vote,
@@ -267,9 +302,9 @@ impl RaftNetwork<Types> for Link {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::consensus::types::{Entry, LogId, Vote};
+    use crate::consensus::types::{LogId, Vote};
     use crate::consensus::wire::Answering;
-    use openraft::{CommittedLeaderId, EntryPayload};
+    use openraft::CommittedLeaderId;
     use std::sync::Mutex;
     use tokio::time::sleep;
 

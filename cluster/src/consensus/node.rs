@@ -18,6 +18,7 @@ use openraft::error::{CheckIsLeaderError, InitializeError, RaftError};
 use openraft::raft::VoteRequest;
 use openraft::{BasicNode, CommittedLeaderId, Config, SnapshotPolicy};
 use regions::control_log::{Client, ControlLog, Reply, Request};
+use regions::features::Level;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
@@ -118,6 +119,7 @@ pub struct Consensus {
     standing: JoinHandle<()>,
     participates: Participates,
     others: Others,
+    level: Level,
     closing: Closing,
 }
 
@@ -135,7 +137,7 @@ impl Consensus {
     ) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
             let config = Arc::new(options.config()?);
-            let Storage { log, state, closed, restored } = storage;
+            let Storage { log, state, closed, restored, level } = storage;
             let heartbeat = options.profile.heartbeat;
             let network = Network { wire, heartbeat, stored: log.stored() };
             let owner = log.owner(options.id)?;
@@ -165,9 +167,23 @@ impl Consensus {
                 standing,
                 participates,
                 others,
+                level,
                 closing: closed,
             })
         })
+    }
+
+    /// Returns the feature level that this node supports.
+    pub const fn level(&self) -> Level {
+        self.level
+    }
+
+    /// Returns the last log index that each member has acknowledged. Empty unless this node leads.
+    pub fn replicated(&self) -> BTreeMap<NodeId, u64> {
+        let metrics = self.raft.metrics();
+        let metrics = metrics.borrow();
+        let matched = metrics.replication.iter().flatten();
+        matched.map(|(id, last)| (*id, last.map_or(0, |last| last.index))).collect()
     }
 
     /// How far it takes part.
@@ -334,7 +350,7 @@ impl Consensus {
 
     /// Answers what other nodes send.
     pub fn responder(&self) -> Responder {
-        Responder::new(self.raft.clone(), self.state.watch(), self.participates.clone())
+        Responder::new(self.raft.clone(), self.state.watch(), self.participates.clone(), self.level)
     }
 
     /// The term in which this node leads, if it does, as far as [`Self::status`] knows.

@@ -40,6 +40,7 @@ pub use log_writer::Slowest;
 use openraft::{AnyError, ErrorSubject, ErrorVerb, StorageIOError};
 use redb::StorageBackend;
 use regions::control_log::{ControlLog, Reply, Request};
+use regions::features::Level;
 use std::path::Path;
 use std::sync::Arc;
 use store::journal::Journal;
@@ -123,6 +124,7 @@ pub struct Storage {
     pub(super) state: StateMachine,
     pub(super) closed: Closing,
     pub(super) restored: Option<Others>,
+    pub(super) level: Level,
 }
 
 /// Tells when they are closed.
@@ -196,6 +198,13 @@ impl Storage {
         Self { restored: Some(others), ..self }
     }
 
+    /// Limits the node to a lower feature level, which it then advertises. Like a node of the
+    /// release with that level, it rejects log entries of higher levels.
+    #[must_use]
+    pub fn limited_to(self, level: Option<Level>) -> Self {
+        Self { level: level.unwrap_or(self.level), ..self }
+    }
+
     /// The index up to which the state is applied when it is opened.
     pub fn applied(&self) -> u64 {
         *self.state.index().borrow()
@@ -209,7 +218,7 @@ impl Storage {
     ) -> store::Result<Self> {
         let state = StateMachine::load(state, Some(log.stored()), fatal)?;
         let log = log.kept_for(state.durable());
-        Ok(Self { log, state, closed: Closing(closed), restored: None })
+        Ok(Self { log, state, closed: Closing(closed), restored: None, level: Level::CURRENT })
     }
 }
 

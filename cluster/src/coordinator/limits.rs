@@ -45,3 +45,7 @@ pub const CAPACITY: u64 = 10_000;
 
 /// Time to agree on one round of what has to move; a round that takes longer is looked at anew.
 pub const ROUND_TIME: Duration = Duration::from_secs(2);
+
+/// A member that is behind and acknowledges no entry for this long loses its workloads. Its leases
+/// have lapsed by then, and a member that has just restarted is reached well within it.
+pub const STALL_TIMEOUT: Duration = Duration::from_secs(5);

@@ -4,10 +4,11 @@ use super::standing::{Standing, is_for_strangers, standing};
 use super::{AGREE_TIME, Inner, Me, RETRY, permissions};
 use crate::BoxFuture;
 use crate::consensus;
-use crate::control::{self, ControlRequest, ControlResponse};
-use crate::fabric::{Answer, Caller, Lane, Permission, Who};
+use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
+use crate::fabric::{Answer, Caller, Lane, Permission, Resource, Who};
 use crate::replication::{self, Page, Said};
 use regions::control_log::{Command, ControlLog, Refusal, Reply, Request};
+use regions::features::Level;
 use std::collections::{BTreeMap, BTreeSet};
 use threat::mutants::{Mutant, is_live};
 use threat::{Text, ThreatId};
@@ -26,7 +27,7 @@ impl Answer for Inner {
                                 |_| ControlResponse::Unknown("it took too long".into()),
                             )
                         }
-                        Err(error) => ControlResponse::Refused(format!("not a message: {error}")),
+                        Err(error) => ControlResponse::Refused(format!("{UNDECODABLE}: {error}")),
                     };
                     control::encode(&told).unwrap_or_default()
                 }
@@ -39,7 +40,7 @@ impl Answer for Inner {
 }
 
 /// The incarnation of a node that has an id and was never there; it begins with 1.
-const RESERVED: u64 = 0;
+pub(super) const RESERVED: u64 = 0;
 
 /// Why something was not done.
 pub(super) enum Failure {
@@ -137,6 +138,11 @@ impl Inner {
         if standing == Standing::Stranger && !is_for_strangers(request) {
             return Err(format!("{} is no member here", caller.identity));
         }
+        // Whoever may send logs has to find the nodes that take them.
+        let is_status = matches!(request, ControlRequest::Status { .. });
+        if is_status && caller.may(Permission::Write(Resource::Events)).is_ok() {
+            return Ok(());
+        }
         caller.may(needed)
     }
 
@@ -178,6 +184,7 @@ impl Inner {
                 }
                 ControlResponse::Profile(ours.to_owned())
             }
+            ControlRequest::Capabilities => ControlResponse::Capabilities(self.capabilities()),
             ControlRequest::Snapshot => done(self.consensus.snapshot().await?),
             ControlRequest::Beat(beat) => self.heard(caller, *beat),
             ControlRequest::Regions => ControlResponse::Regions(Box::new(self.regions())),
@@ -195,8 +202,8 @@ impl Inner {
             }
             ControlRequest::Arrive { id, address, incarnation, votes } => {
                 let node = arriving(caller, (id, address, incarnation, votes))?;
-                self.is_reached(&node).await?;
-                done(self.take_in(node).await?)
+                let level = self.probe_arriving(&node).await?;
+                done(self.take_in(node, level).await?)
             }
             ControlRequest::Promote(name) => done(self.votes(&name, true).await?),
             ControlRequest::Demote(name) => done(self.votes(&name, false).await?),
@@ -244,6 +251,9 @@ impl Inner {
         if let Some(name) = caller.operator() {
             permissions::sign(&mut request.command, name);
         }
+        if let Command::RaiseLevel(_) = request.command {
+            return Err(Failure::Refused("the leader sets the feature level itself".into()));
+        }
         if let Command::Bar { name, operator: false } = &request.command {
             let voters = self.consensus.status().voters;
             let (_, (votes, left)) = self.consensus.read(|log| {
@@ -261,7 +271,11 @@ impl Inner {
                 )));
             }
         }
-        Ok(self.propose(request).await?)
+        match self.propose(request).await? {
+            // As text, which older nodes and command lines can decode.
+            Reply::Refused(refusal @ Refusal::Unsupported(_)) => Err(refusal.into()),
+            reply => Ok(reply),
+        }
     }
 
     fn barred(&self) -> ControlResponse {
@@ -316,15 +330,17 @@ impl Inner {
         Ok(id)
     }
 
-    /// Refuses a node that does not answer where it says that it listens: as a voter it would be
-    /// missed in each majority from then on.
-    async fn is_reached(&self, node: &Me) -> Result<(), Failure> {
-        let ask = ControlRequest::Status { digest: false };
+    /// Returns the feature level of an arriving node. Refuses one that does not answer where it
+    /// says that it listens: as a voter it would be missed in each majority from then on.
+    async fn probe_arriving(&self, node: &Me) -> Result<Level, Failure> {
         let until = Instant::now() + AGREE_TIME / 2;
         let error = loop {
             let left = until.saturating_duration_since(Instant::now());
-            let asked = control::ask_node(&self.fabric, &node.address, node.id, &ask, left);
-            let Err(error) = asked.await else { return Ok(()) };
+            let error =
+                match control::capabilities(&self.fabric, &node.address, node.id, left).await {
+                    Ok(capabilities) => return Ok(capabilities.level),
+                    Err(error) => error,
+                };
             // The way to one that has just come back is tried again after a pause.
             if Instant::now() + RETRY > until {
                 break error;
@@ -344,10 +360,14 @@ impl Inner {
 
     /// Takes a node in, or notes that it is back: all steps, of which those that were done before
     /// change nothing.
-    pub(super) async fn take_in(&self, node: Me) -> Result<(), Failure> {
+    pub(super) async fn take_in(&self, node: Me, level: Level) -> Result<(), Failure> {
         let _one = self.changing.lock().await;
         let (id, region) = (node.id, Text::from(&*node.region));
+        // Also before the first command, so that an old node's retries do not fill the log.
+        self.check_level(&node, level)?;
         self.done(Command::AddRegion { region: region.clone() }).await?;
+        // A raise of the level that was still in flight is applied by now.
+        self.check_level(&node, level)?;
         let (name, address) = (Text::from(&*node.name), Text::from(&*node.address));
         let incarnation = node.incarnation;
         self.done(Command::JoinNode { node: id, name, region, address, incarnation }).await?;

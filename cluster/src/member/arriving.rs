@@ -1,6 +1,6 @@
 //! Has a node taken in, and follows where the others are.
 
-use super::{AGREE_TIME, Inner, RETRY, TOLD_EVERY, restored};
+use super::{AGREE_TIME, Inner, RETRY, TOLD_EVERY, negotiation, restored};
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse};
 use crate::seldom::Seldom;
@@ -22,6 +22,7 @@ pub(super) async fn run(inner: Arc<Inner>) {
     tokio::select! {
         biased;
         () = inner.links.follow(&inner) => {}
+        () = negotiation::run(&inner) => {}
         () = arriving => {}
     }
 }
@@ -39,7 +40,7 @@ pub(super) async fn arrive(inner: &Inner) {
     while !known(inner) {
         if inner.founds || inner.consensus.status().role == consensus::Role::Leader {
             // Refusals are told in the state: it is looked at again.
-            let _ = inner.take_in(me.clone()).await;
+            let _ = inner.take_in(me.clone(), inner.consensus.level()).await;
             sleep(RETRY).await;
         } else {
             let mut addresses = inner.seeds.clone();

@@ -1,5 +1,6 @@
 //! What this node proposes itself.
 
+use super::negotiation::UNSUPPORTED;
 use super::{AGREE_TIME, Inner, RETRY};
 use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse};
@@ -60,12 +61,22 @@ impl Inner {
             if left.is_zero() {
                 return Err(consensus::Error::Timeout);
             }
-            match self.consensus.propose(request.clone(), left).await {
+            let attempt = async {
+                match self.gate(request.command.feature()).await? {
+                    Some(refusal) => Ok(Reply::Refused(refusal)),
+                    None => self.consensus.propose(request.clone(), left).await,
+                }
+            };
+            match timeout(left, attempt).await.unwrap_or(Err(consensus::Error::Timeout)) {
                 Err(consensus::Error::NotLeader { address: Some(leader), .. }) => {
                     let ask = ControlRequest::Propose(Box::new(request.clone()));
-                    let told = timeout(left, control::ask(&self.fabric, &leader, &ask, left)).await;
-                    if let Ok(Ok(ControlResponse::Reply(reply))) = told {
-                        return Ok(reply);
+                    let left = until.saturating_duration_since(Instant::now());
+                    match timeout(left, control::ask(&self.fabric, &leader, &ask, left)).await {
+                        Ok(Ok(ControlResponse::Reply(reply))) => return Ok(reply),
+                        Ok(Ok(ControlResponse::Refused(why))) if why.starts_with(UNSUPPORTED) => {
+                            return Ok(Reply::Refused(Refusal::Unsupported(why.into())));
+                        }
+                        _ => {}
                     }
                 }
                 Err(consensus::Error::NotLeader { .. }) => {}

@@ -288,6 +288,8 @@ async fn lead(inner: &Inner) {
             let now = inner.part.clock.now();
             inner.part.coordinator().leads(now, term);
         }
+        let (applied, replicated) = (inner.consensus.applied(), inner.consensus.replicated());
+        inner.part.coordinator().track_replication(inner.part.clock.now(), applied, &replicated);
         inner.see_to_duties().await;
         let told = async {
             tokio::select! {

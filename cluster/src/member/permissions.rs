@@ -63,6 +63,7 @@ fn resource(command: &Command) -> Resource {
         Command::WrapKey { .. }
         | Command::DropKey { .. }
         | Command::RaiseFloor { .. }
+        | Command::RaiseLevel(_)
         | Command::PutRun { .. } => Resource::Keys,
     }
 }

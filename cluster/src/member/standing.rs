@@ -58,7 +58,10 @@ pub(super) fn standing(log: &ControlLog, caller: &Caller) -> Result<Standing, St
 pub(super) const fn is_for_strangers(ask: &ControlRequest) -> bool {
     matches!(
         ask,
-        ControlRequest::Status { .. } | ControlRequest::Id { .. } | ControlRequest::Arrive { .. }
+        ControlRequest::Status { .. }
+            | ControlRequest::Capabilities
+            | ControlRequest::Id { .. }
+            | ControlRequest::Arrive { .. }
     )
 }
 

@@ -6,6 +6,7 @@ use crate::consensus::Error;
 use crate::control::NodeStatus;
 use crate::coordinator;
 use regions::control_log::{Command, ControlLog, Reply};
+use regions::features::Feature;
 use std::sync::Weak;
 use tokio::sync::watch;
 
@@ -17,6 +18,12 @@ impl View {
     /// Reads it; nothing once the node has ended.
     pub fn read<R>(&self, look: impl FnOnce(&ControlLog) -> R) -> Option<R> {
         Some(self.0.upgrade()?.consensus.read(look).1)
+    }
+
+    /// Returns whether every member is known to support `feature`. Other nodes may learn it a
+    /// moment earlier, so use it to choose what to send, never what to accept.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.0.upgrade().is_some_and(|inner| inner.supports(feature))
     }
 
     /// Tells of each change that nodes act on by themselves, as on members, owners and models;

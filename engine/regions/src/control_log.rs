@@ -39,6 +39,7 @@ pub use runs::{Run, Runs, STOPPED};
 pub use settings::Settings;
 pub use workloads::{Workload, Workloads};
 
+use crate::features::{Feature, Level};
 use access::{Caller, Kind, PassId};
 use clients::Clients;
 use reply::Answer;
@@ -47,8 +48,11 @@ use std::collections::BTreeSet;
 use threat::mutants::{Mutant, is_live};
 use threat::{Timestamp, codec};
 
-/// The format of a snapshot in which there are runs of playbooks.
-const VERSION: u8 = 6;
+/// The format of a snapshot with a recorded feature level.
+const VERSION: u8 = 7;
+
+/// The format of one in which there are runs of playbooks.
+const WITH_RUNS: u8 = 6;
 
 /// The format of one in which somebody is limited to regions.
 const LIMITED: u8 = 5;
@@ -95,6 +99,9 @@ pub struct ControlLog {
     /// So do these.
     #[serde(skip)]
     runs: Runs,
+    /// The recorded feature level; none until all members negotiate features.
+    #[serde(skip)]
+    level: Option<Level>,
 }
 
 impl ControlLog {
@@ -196,6 +203,25 @@ impl ControlLog {
         &self.runs
     }
 
+    /// Returns the feature level that every member is known to support. Older releases record no
+    /// level, so theirs is inferred from the features that the log already uses.
+    pub fn level(&self) -> Level {
+        let is_legacy = || self.needs_format_4() || self.exceptions != Exceptions::default();
+        self.level.unwrap_or_else(|| if is_legacy() { Level::LEGACY } else { Level::BASE })
+    }
+
+    /// Returns whether every member is known to support `feature`.
+    pub fn supports(&self, feature: Feature) -> bool {
+        self.level() >= feature.level()
+    }
+
+    fn needs_format_4(&self) -> bool {
+        self.documents != Documents::default()
+            || self.access != Access::default()
+            || self.audit != Audit::default()
+            || self.runs != Runs::default()
+    }
+
     /// How many clients' replies are remembered.
     pub fn clients(&self) -> usize {
         self.clients.len()
@@ -218,8 +244,10 @@ impl ControlLog {
     }
 
     fn written(&self) -> Result<Vec<u8>, Error> {
-        Ok(if self.runs != Runs::default() {
-            codec::encode(VERSION, &(self, &self.reach, &self.runs))?
+        Ok(if self.level.is_some() {
+            codec::encode(VERSION, &(self, &self.reach, &self.runs, self.level))?
+        } else if self.runs != Runs::default() {
+            codec::encode(WITH_RUNS, &(self, &self.reach, &self.runs))?
         } else if self.reach != Reach::default() {
             codec::encode(LIMITED, &(self, &self.reach))?
         } else {
@@ -232,7 +260,12 @@ impl ControlLog {
     /// # Errors
     /// [`Error::Codec`] when the bytes are not such a state.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
-        match codec::decode(VERSION, bytes).map(|(log, reach, runs)| Self { reach, runs, ..log }) {
+        let current = |(log, reach, runs, level)| Self { reach, runs, level, ..log };
+        match codec::decode(VERSION, bytes).map(current) {
+            Err(codec::Error::Version { found: WITH_RUNS, .. }) => {
+                let (log, reach, runs): (Self, Reach, Runs) = codec::decode(WITH_RUNS, bytes)?;
+                Ok(Self { reach, runs, ..log })
+            }
             Err(codec::Error::Version { found: LIMITED, .. }) => {
                 let (log, reach): (Self, Reach) = codec::decode(LIMITED, bytes)?;
                 Ok(Self { reach, ..log })
@@ -273,6 +306,7 @@ impl ControlLog {
             documents: Documents::default(),
             reach: Reach::default(),
             runs: Runs::default(),
+            level: None,
         }
     }
 
@@ -283,10 +317,7 @@ impl ControlLog {
     /// # Errors
     /// As [`Self::encode`].
     pub fn digest(&self) -> Result<[u8; 32], Error> {
-        let is_new = self.documents != Documents::default()
-            || self.access != Access::default()
-            || self.audit != Audit::default()
-            || self.runs != Runs::default();
+        let is_new = self.level.is_some() || self.needs_format_4();
         let former = (
             (self.applied, self.epoch, &self.nodes, &self.workloads, &self.bundles),
             (&self.playbooks, &self.settings, &self.approvals, &self.clients, &self.barred),
@@ -360,6 +391,7 @@ impl ControlLog {
                 let run = Run { version: index, state: state.clone(), ended: None };
                 self.runs.put(id, *expected, run, outcome.as_ref().map(|one| (one, *lasts)))
             }
+            Command::RaiseLevel(level) => Ok(self.raise_level(*level)),
             Command::RequestApproval { .. }
             | Command::Decide { .. }
             | Command::ExpireApproval { .. } => self.on_approval(index, command),
@@ -371,6 +403,14 @@ impl ControlLog {
             | Command::RollbackBundle { .. }
             | Command::RetireBundle { .. } => self.on_bundle(index, command),
         }
+    }
+
+    fn raise_level(&mut self, level: Level) -> Reply {
+        if level <= self.level() {
+            return Reply::Unchanged;
+        }
+        self.level = Some(level);
+        Reply::Done
     }
 
     fn on_workload(&mut self, command: &Command) -> Answer {

@@ -5,7 +5,7 @@
 //! the workloads among regions, [`failover`] plans takeovers, [`orders`] are operators' orders for
 //! regions, and [`balancer`] evens out the load. [`peer_time`] bounds a wall clock by those of the
 //! other nodes, [`health`] warns of what will hurt a node, and [`rollout`] rolls new models out and
-//! back. [`roles`] say who may do what.
+//! back. [`roles`] say who may do what, and [`features`] what a cluster of mixed releases may use.
 
 pub mod agreement;
 pub mod anti_entropy;
@@ -15,6 +15,7 @@ pub mod control_log;
 pub mod digest;
 pub mod failover;
 pub mod failure_detector;
+pub mod features;
 pub mod gossip;
 pub mod health;
 pub mod lease;

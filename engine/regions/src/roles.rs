@@ -73,7 +73,7 @@ impl FromStr for Permission {
     type Err = String;
 
     fn from_str(text: &str) -> Result<Self, String> {
-        let all = Role::ALL[8].2.iter().map(|resource| Self::Write(*resource));
+        let all = Role::Admin.writes().iter().map(|resource| Self::Write(*resource));
         let found =
             all.chain([Self::Read, Self::Own]).find(|permission| permission.to_string() == text);
         found.ok_or_else(|| format!("{text:?} is no permission"))
@@ -105,11 +105,13 @@ pub enum Role {
     /// May do everything.
     #[default]
     Admin,
+    /// Sends logs and does nothing else, not even reading.
+    Shipper,
 }
 
 impl Role {
     /// All, with the name and what each may change.
-    pub const ALL: [(Self, &'static str, &'static [Resource]); 9] = {
+    pub const ALL: [(Self, &'static str, &'static [Resource]); 10] = {
         use Resource::{
             Approvals, Bundles, Events, Flags, Keys, Members, People, Playbooks, Regions, Threats,
         };
@@ -130,6 +132,7 @@ impl Role {
                     People,
                 ],
             ),
+            (Self::Shipper, "shipper", &[Events]),
         ]
     };
 
@@ -145,8 +148,10 @@ impl Role {
 
     /// Whether it may do that.
     pub fn may(self, permission: Permission) -> bool {
-        let Permission::Write(resource) = permission else { return true };
-        self.writes().contains(&resource)
+        match permission {
+            Permission::Read | Permission::Own => self != Self::Shipper,
+            Permission::Write(resource) => self.writes().contains(&resource),
+        }
     }
 }
 
@@ -176,7 +181,8 @@ mod tests {
     fn every_role_comes_back_and_may_see_and_no_more_than_its_own() {
         for (role, name, writes) in Role::ALL {
             assert_eq!(name.parse(), Ok(role));
-            assert!(role.may(Permission::Read) && role.may(Permission::Own));
+            assert_eq!(role.may(Permission::Read), role != Role::Shipper);
+            assert_eq!(role.may(Permission::Own), role != Role::Shipper);
             for resource in Role::ALL[8].2 {
                 assert_eq!(role.may(Permission::Write(*resource)), writes.contains(resource));
             }

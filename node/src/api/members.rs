@@ -25,7 +25,7 @@ use utoipa::{IntoParams, ToSchema};
     extensions(("x-permission" = json!("*:read"))),
 )]
 pub async fn members(State(api): State<Arc<Shared>>) -> Result<Json<Map<String, Value>>, Problem> {
-    let answers = api.cluster()?.statuses().await?;
+    let answers = api.cluster()?.member_statuses().await?;
     let value = |(name, said): (String, Result<_, Error>)| {
         let value = match said {
             Ok(status) => json!(status),

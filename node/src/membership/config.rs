@@ -6,6 +6,7 @@ use cluster::consensus::Profile;
 use cluster::fabric::Identity;
 use cluster::replication::limits::RETENTION;
 use detection::calibration::Budget;
+use regions::features::Level;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
@@ -46,6 +47,9 @@ pub struct NodeConfig {
     /// between the voters that are farthest apart.
     #[serde(default = "lan")]
     pub profile: String,
+    /// Makes the node advertise a lower feature level than its release has, which keeps the
+    /// cluster's level from rising.
+    pub feature_level: Option<Level>,
     /// Its certificate.
     pub tls: Tls,
     /// Plays a round trip to other regions of so many milliseconds, to try several datacenters on
@@ -191,6 +195,11 @@ impl NodeConfig {
         if config.profile().is_none() {
             let reason = format!("{:?} is none of lan, wan80 and wan150", config.profile);
             return Err(value("profile", reason));
+        }
+        let levels = Level::BASE..=Level::CURRENT;
+        if let Some(level) = config.feature_level.filter(|level| !levels.contains(level)) {
+            let reason = format!("{level} is not between {} and {}", Level::BASE, Level::CURRENT);
+            return Err(value("feature_level", reason));
         }
         if config.wan_ms > WAN_MS {
             let reason = format!("{} is over {WAN_MS}, what a satellite takes", config.wan_ms);

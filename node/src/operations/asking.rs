@@ -246,7 +246,11 @@ pub(super) fn unexpected<T>(response: &impl Debug) -> Result<T, Error> {
     Err(Error::Unexpected(format!("unexpected answer: {response:?}")))
 }
 
-async fn status(fabric: &Fabric, address: &str, digest: bool) -> Result<NodeStatus, Error> {
+pub(super) async fn status(
+    fabric: &Fabric,
+    address: &str,
+    digest: bool,
+) -> Result<NodeStatus, Error> {
     match ask(fabric, address, &ControlRequest::Status { digest }, NODE_TIME).await? {
         ControlResponse::Status(status) => Ok(*status),
         other => unexpected(&other),

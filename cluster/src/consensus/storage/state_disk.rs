@@ -8,9 +8,10 @@ use super::Alive;
 use crate::consensus::limits::CACHE_BYTES;
 use crate::consensus::types::{LogId, SnapshotMeta, StoredMembership};
 use redb::{StorageBackend, TableDefinition, WriteTransaction};
+use regions::features::Level;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::path::Path;
-use store::database::{Database, Schema};
+use store::database::{Database, Schema, raise_schema};
 use store::{Result, record};
 
 const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("state");
@@ -25,6 +26,13 @@ const SNAPSHOT: &str = "snapshot";
 fn create(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(TABLE)?;
     Ok(())
+}
+
+/// Returns the schema number of a file whose control log has this feature level: 1 up to level 2,
+/// then one more per level. Every release checks the number before it reads the log, so an older
+/// one reports the state as newer rather than as corrupt.
+const fn schema_of(level: Level) -> u32 {
+    1 + level.0.saturating_sub(Level::LEGACY.0)
 }
 
 /// The applied state as bytes.
@@ -45,18 +53,30 @@ pub(super) struct StateDisk {
 
 impl StateDisk {
     pub fn open(path: &Path, alive: Alive) -> Result<Self> {
-        Ok(Self { db: Database::open(path, &SCHEMA, CACHE_BYTES)?, _alive: alive })
+        Ok(Self {
+            db: Database::open_up_to(path, &SCHEMA, schema_of(Level::CURRENT), CACHE_BYTES)?,
+            _alive: alive,
+        })
     }
 
     pub fn with_backend(backend: impl StorageBackend, alive: Alive) -> Result<Self> {
-        Ok(Self { db: Database::with_backend(backend, &SCHEMA)?, _alive: alive })
+        Ok(Self {
+            db: Database::with_backend_up_to(backend, &SCHEMA, schema_of(Level::CURRENT))?,
+            _alive: alive,
+        })
     }
 
     /// Stores a checkpoint, and with `snapshot` the same state as the current snapshot; returns
     /// when it is on the disk. What is older than what is stored was overtaken, by a snapshot from
     /// the leader for example, and is left out.
-    pub fn store(&self, state: &Checkpoint, snapshot: Option<&SnapshotMeta>) -> Result<()> {
+    pub fn store(
+        &self,
+        state: &Checkpoint,
+        level: Level,
+        snapshot: Option<&SnapshotMeta>,
+    ) -> Result<()> {
         self.db.write(true, |txn| {
+            raise_schema(txn, schema_of(level))?;
             let mut table = txn.open_table(TABLE)?;
             let stored: Option<Checkpoint> = get(&table, CHECKPOINT)?;
             if stored.is_none_or(|s| s.last <= state.last) {

@@ -133,8 +133,8 @@ impl StateMachine {
         state: Checkpoint,
         snapshot: Option<SnapshotMeta>,
     ) -> Result<(), StorageError> {
-        let reached = count(state.last);
-        let job = move |disk: &StateDisk| disk.store(&state, snapshot.as_ref());
+        let (reached, level) = (count(state.last), self.read().log.level());
+        let job = move |disk: &StateDisk| disk.store(&state, level, snapshot.as_ref());
         let stored = self.0.disk.run(job).await.map_err(|e| broken(&e))?;
         if let Err(error) = stored {
             // Whoever waits for this state would wait for ever.

@@ -1,9 +1,11 @@
 //! The commands of the control log. A new replicated command is a new variant of [`Command`], at
-//! the end: variants are stored by their number.
+//! the end: variants are stored by their number. [`Command::feature`] declares which releases
+//! understand it.
 
 use super::access::{Pass, PassId};
 use super::approvals::ApprovalId;
 use super::audit::Entry;
+use crate::features::Level;
 use crate::roles::Role;
 use crate::threats::collection::Floor;
 use serde::{Deserialize, Serialize};
@@ -371,6 +373,8 @@ pub enum Command {
         /// From when on it may be forgotten, once it has ended: what it did lapses then.
         lasts: Timestamp,
     },
+    /// Records that every member supports this feature level. Only the leader proposes it.
+    RaiseLevel(Level),
 }
 
 impl Command {

@@ -230,6 +230,10 @@ pub enum Refusal {
     /// A link lets in once, and for some time.
     #[error("the link was used before, or its time is over; ask for a new one")]
     LinkUsed,
+    /// Some members lack a feature that the command needs, so it was never proposed. Older nodes
+    /// cannot decode this variant: it is neither stored nor sent.
+    #[error("{0}")]
+    Unsupported(Text),
 }
 
 /// What a part of the log answers.

@@ -79,6 +79,7 @@ impl Cluster {
             votes: seeds.is_empty(),
             profile: "lan".into(),
             tls: self.tls(name, &Identity::node("acme", region, name).unwrap()),
+            feature_level: None,
             wan_ms: 0,
             detection: node::membership::config::Detection { shards: 1, ..Default::default() },
             threats: Default::default(),

@@ -1,0 +1,181 @@
+//! Feature negotiation: refuses commands that some member could not decode, records the cluster's
+//! feature level when it rises, and keeps older nodes from joining. See [`regions::features`].
+
+use super::answers::{Failure, RESERVED};
+use super::{AGREE_TIME, Inner, Me};
+use crate::consensus::Error;
+use crate::control::{self, Capabilities};
+use regions::control_log::{Command, ControlLog, Node, Refusal};
+use regions::features::{Feature, Level};
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::timeout;
+
+/// Time for a member to report its level: a handshake and two requests over the widest link. It
+/// leaves time to answer the refused command.
+const PROBE_TIMEOUT: Duration = Duration::from_millis(1_500);
+
+/// Pause between the leader's surveys while some member is older or unreachable.
+const SURVEY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// How a refusal for a missing feature starts. Nodes pass it on as text, which all releases decode.
+pub(super) const UNSUPPORTED: &str = "not every member supports";
+
+/// The members by id, each with its level; none if it did not answer.
+struct Survey(BTreeMap<u64, (Node, Option<Level>)>);
+
+impl Survey {
+    /// Returns the lowest level, if all members answered.
+    fn lowest(&self) -> Option<Level> {
+        self.0.values().map(|(_, level)| *level).min().flatten()
+    }
+
+    /// Returns whether no member has joined or restarted since the survey.
+    fn is_current(&self, log: &ControlLog) -> bool {
+        members(log).iter().all(|(id, node)| {
+            self.0.get(id).is_some_and(|(seen, _)| seen.incarnation == node.incarnation)
+        })
+    }
+
+    /// Returns a refusal that names the members that are not known to support `feature`, if any.
+    fn refusal(&self, feature: Feature) -> Option<Refusal> {
+        let needed = feature.level();
+        let describe = |(node, level): &(Node, Option<Level>)| match level {
+            Some(level) if *level >= needed => None,
+            Some(level) => Some(format!("{} has level {level}", node.name)),
+            None => Some(format!("{} is unreachable and its level is unknown", node.name)),
+        };
+        let lagging: Vec<String> = self.0.values().filter_map(describe).collect();
+        let reason = format!(
+            "{UNSUPPORTED} {feature} (feature level {needed}): {}. Upgrade, start or remove the \
+             members named here, then try again",
+            lagging.join(", ")
+        );
+        (!lagging.is_empty()).then(|| Refusal::Unsupported(reason.into()))
+    }
+}
+
+/// Returns the nodes that receive the log. One that only reserved an id is checked when it arrives.
+fn members(log: &ControlLog) -> BTreeMap<u64, Node> {
+    let arrived = log.nodes().present().iter().filter(|(_, node)| node.incarnation != RESERVED);
+    arrived.map(|(id, node)| (*id, node.clone())).collect()
+}
+
+/// Raises the cluster's level whenever this node leads and all members allow it. Runs until
+/// consensus ends.
+pub(super) async fn run(inner: &Inner) {
+    let mut changes = inner.consensus.followed();
+    loop {
+        let is_pending = inner.cluster_level() < inner.consensus.level();
+        if is_pending && inner.consensus.leads_in().is_some() {
+            // A failed attempt is repeated below.
+            let _ = inner.raise_level(&inner.survey().await).await;
+        }
+        // An upgraded node changes the log when it arrives, which ends this wait at once.
+        if let Ok(Err(_closed)) = timeout(SURVEY_INTERVAL, changes.changed()).await {
+            return;
+        }
+    }
+}
+
+impl Inner {
+    pub(super) fn capabilities(&self) -> Capabilities {
+        let release = Some(env!("CARGO_PKG_VERSION").to_owned());
+        Capabilities { release, level: self.consensus.level() }
+    }
+
+    fn cluster_level(&self) -> Level {
+        self.consensus.read(ControlLog::level).1
+    }
+
+    pub(super) fn supports(&self, feature: Feature) -> bool {
+        self.consensus.read(|log| log.supports(feature)).1
+    }
+
+    async fn survey(&self) -> Survey {
+        let mut probes = JoinSet::new();
+        for (id, node) in self.consensus.read(members).1 {
+            let fabric = Arc::clone(&self.fabric);
+            let own = (id == self.me.id).then(|| self.consensus.level());
+            probes.spawn(async move {
+                if own.is_some() {
+                    return (id, (node, own));
+                }
+                let answer = control::capabilities(&fabric, &node.address, id, PROBE_TIMEOUT).await;
+                (id, (node, answer.ok().map(|capabilities| capabilities.level)))
+            });
+        }
+        Survey(probes.join_all().await.into_iter().collect())
+    }
+
+    /// Records the lowest level of a survey if it is higher than the cluster's. On the leader only.
+    /// Levels up to [`Level::LEGACY`] are not recorded, because such nodes cannot decode the entry.
+    async fn raise_level(&self, survey: &Survey) -> Result<(), Error> {
+        let recorded = self.cluster_level().max(Level::LEGACY);
+        let Some(level) = survey.lowest().filter(|level| *level > recorded) else { return Ok(()) };
+        // No node is admitted between the check and the entry.
+        let _one = self.changing.lock().await;
+        let is_due = |log: &ControlLog| survey.is_current(log) && log.level() < level;
+        if self.consensus.read_linearizable(AGREE_TIME, is_due).await?.1 {
+            // Never forwarded: another leader may have admitted an older node.
+            let request = self.request(Command::RaiseLevel(level));
+            let reply = self.consensus.propose(request, AGREE_TIME).await?;
+            if !self.is_forgotten(&reply) {
+                tracing::info!(%level, "all members support a higher feature level");
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns why a command that needs `feature` must not be proposed, or none if this node may
+    /// propose it.
+    ///
+    /// # Errors
+    /// [`Error::NotLeader`] when the command has to be forwarded, or retried.
+    pub(super) async fn gate(&self, feature: Feature) -> Result<Option<Refusal>, Error> {
+        if self.supports(feature) {
+            return Ok(None);
+        }
+        // A new leader may not have applied the recorded level yet.
+        match self.consensus.read_linearizable(AGREE_TIME, |log| log.supports(feature)).await {
+            Ok((_, true)) => return Ok(None),
+            Ok((_, false)) => {}
+            Err(redirect @ Error::NotLeader { leader: Some(leader), .. }) => {
+                return self.gate_for(leader, feature).await.map(Some).ok_or(redirect);
+            }
+            Err(error) => return Err(error),
+        }
+        let survey = self.survey().await;
+        if let Some(refusal) = survey.refusal(feature) {
+            return Ok(Some(refusal));
+        }
+        self.raise_level(&survey).await?;
+        if feature.level() <= Level::LEGACY || self.supports(feature) {
+            return Ok(None);
+        }
+        // The members changed during the survey.
+        Err(Error::NotLeader { leader: None, address: None })
+    }
+
+    /// Checks the members in place of a leader whose release does not.
+    async fn gate_for(&self, leader: u64, feature: Feature) -> Option<Refusal> {
+        let survey = self.survey().await;
+        let level = survey.0.get(&leader).and_then(|(_, level)| *level);
+        survey.refusal(feature).filter(|_| level.is_some_and(|level| level <= Level::LEGACY))
+    }
+
+    /// Refuses a node whose level is below the cluster's.
+    pub(super) fn check_level(&self, node: &Me, level: Level) -> Result<(), Failure> {
+        let needed = self.cluster_level();
+        if level >= needed {
+            return Ok(());
+        }
+        Err(Failure::Refused(format!(
+            "{} has feature level {level}, but the cluster already uses level {needed}. Upgrade \
+             it to the release of the other nodes",
+            node.name
+        )))
+    }
+}

@@ -1,0 +1,69 @@
+//! The status of each member as operators see it, checked against the leader's.
+
+use super::asking::{NODE_TIME, status};
+use super::{Answers, Cluster, Error};
+use cluster::control::{self, NodeStatus};
+use cluster::fabric::Fabric;
+use regions::features::Level;
+use serde::Serialize;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+
+/// Pause between requests to a member that is behind the leader.
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
+
+/// A member's status with its release.
+#[derive(Clone, Debug, Serialize)]
+pub struct MemberStatus {
+    /// Its own status, except that `serving` is false if it does not apply the control log.
+    #[serde(flatten)]
+    pub status: NodeStatus,
+    /// The version of its program; none for releases that do not advertise it.
+    pub release: Option<String>,
+    /// The feature level that it supports; none if it did not answer that request.
+    pub feature_level: Option<Level>,
+}
+
+impl Cluster {
+    /// Returns the status of each member. A member that is behind the leader and makes no progress
+    /// is reported as not serving, whatever it says itself: older releases always claim to serve.
+    ///
+    /// # Errors
+    /// [`Error::NoAnswer`].
+    pub async fn member_statuses(&self) -> Result<Answers<MemberStatus>, Error> {
+        let answers = self.statuses().await?;
+        let leaders = answers.values().flatten().filter(|s| s.role == "leader" && s.durable);
+        let committed = leaders.map(|leader| leader.applied).max().unwrap_or_default();
+        let mut checks = JoinSet::new();
+        for (name, answer) in answers {
+            let fabric = Arc::clone(&self.fabric);
+            checks.spawn(async move {
+                match answer {
+                    Ok(status) => (name, Ok(check(&fabric, status, committed).await)),
+                    Err(error) => (name, Err(error)),
+                }
+            });
+        }
+        Ok(checks.join_all().await.into_iter().collect())
+    }
+}
+
+async fn check(fabric: &Fabric, mut status: NodeStatus, committed: u64) -> MemberStatus {
+    if status.serving && status.applied < committed {
+        status.serving = timeout(NODE_TIME, advances(fabric, &status)).await.is_ok();
+    }
+    let capabilities = control::capabilities(fabric, &status.address, 0, NODE_TIME).await.ok();
+    let feature_level = capabilities.as_ref().map(|capabilities| capabilities.level);
+    let release = capabilities.and_then(|capabilities| capabilities.release);
+    MemberStatus { status, release, feature_level }
+}
+
+/// Returns when the member has applied more than it had in `before`.
+async fn advances(fabric: &Fabric, before: &NodeStatus) {
+    let has_advanced = |now: NodeStatus| now.applied > before.applied;
+    while !status(fabric, &before.address, false).await.is_ok_and(has_advanced) {
+        sleep(POLL_INTERVAL).await;
+    }
+}
