@@ -252,6 +252,12 @@ fn print(all: &Rollouts) {
         for (node, evidence) in bundle.ready.iter().filter(|(_, e)| !e.is_empty()) {
             println!("  ready        node {node}: {evidence}");
         }
+        for (name, standing) in &all.nodes {
+            let held = standing.as_ref().ok().and_then(|standing| standing.held.get(version));
+            if let Some(reason) = held.and_then(|held| held.strip_prefix("refused: ")) {
+                println!("  refused      {name}: {reason}");
+            }
+        }
         println!("  blake3       {}", bundle.hash);
     }
     println!("{:12} {:8} bundle", "node", "region");

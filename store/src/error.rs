@@ -1,6 +1,11 @@
 //! Why the store could not do it.
 
 use std::path::PathBuf;
+use threat::codec;
+
+const NEWER: &str = "the state was written by a newer release";
+const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newer release, or \
+                            restore a backup made before the upgrade";
 
 /// Why the store could not do it. See [`Error::is_fatal`] for which of these end the process.
 #[derive(Debug, thiserror::Error)]
@@ -30,12 +35,18 @@ pub enum Error {
         what: String,
     },
     /// Written by a newer build.
-    #[error("the state has schema {found}, this build knows {known}: use the newer build")]
+    #[error("{NEWER} (schema {found}, this build knows {known}): {NEWER_ADVICE}")]
     Newer {
         /// The schema of the file.
         found: u32,
         /// The newest schema of this build.
         known: u32,
+    },
+    /// A record is intact, but in a format that only a newer build reads. **End the process.**
+    #[error("{NEWER} ({what}): {NEWER_ADVICE}")]
+    NewerRecord {
+        /// The record, and why it cannot be decoded.
+        what: String,
     },
     /// A value is over its limit; nothing was written.
     #[error("{what}: {found} is over the limit of {limit}")]
@@ -62,7 +73,7 @@ pub enum Error {
     },
     /// A value does not encode; nothing was written.
     #[error(transparent)]
-    Encode(#[from] threat::codec::Error),
+    Encode(#[from] codec::Error),
     /// The file system around the database: folder, lock file, renaming.
     #[error("{path}: {source}")]
     Files {
@@ -76,7 +87,17 @@ pub enum Error {
 impl Error {
     /// The process must end: the disk or the data on it can no longer be trusted.
     pub const fn is_fatal(&self) -> bool {
-        matches!(self, Self::Fatal(_) | Self::Corrupt { .. })
+        matches!(self, Self::Fatal(_) | Self::Corrupt { .. } | Self::NewerRecord { .. })
+    }
+
+    /// Classifies a failure to decode `what`, whose bytes have passed their checksum.
+    pub fn undecodable(what: &str, error: &codec::Error) -> Self {
+        let what = format!("{what}: {error}");
+        if error.suggests_newer_release() {
+            Self::NewerRecord { what }
+        } else {
+            Self::Corrupt { what }
+        }
     }
 
     /// For mapping what the file system says about `path`.

@@ -49,16 +49,18 @@ fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
 /// [`Error::Corrupt`] when the CRC, the version or the encoding is not as written.
 pub fn open<T: DeserializeOwned>(table: &str, version: u8, key: &[u8], stored: &[u8]) -> Result<T> {
     codec::decode(version, frame(table, key, stored)?)
-        .map_err(|e| Error::Corrupt { what: format!("a record of {table}: {e}") })
+        .map_err(|e| Error::undecodable(&format!("a record of {table}"), &e))
 }
 
 /// The bytes of a record sealed by [`seal_bytes`]. Errors as [`open`].
 pub fn open_bytes<'a>(table: &str, version: u8, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     match frame(table, key, stored)?.split_first() {
         Some((&found, value)) if found == version => Ok(value),
-        other => Err(Error::Corrupt {
-            what: format!("a record of {table} has version {:?}", other.map(|(v, _)| v)),
-        }),
+        other => {
+            let mismatch = |(&found, _)| codec::Error::Version { found, expected: version };
+            let error = other.map_or(codec::Error::Empty, mismatch);
+            Err(Error::undecodable(&format!("a record of {table}"), &error))
+        }
     }
 }
 
@@ -83,6 +85,22 @@ mod tests {
                 prop_assert!(open::<Vec<u8>>("t", 1, &key, &record).is_err());
             }
         }
+    }
+
+    #[test]
+    fn intact_record_of_a_newer_release_is_not_reported_as_corrupt() {
+        let higher_version = seal(2, b"a", &7u32).unwrap();
+        let unknown_variant = seal(1, b"a", &7u32).unwrap();
+        for error in [
+            open::<u32>("t", 1, b"a", &higher_version).unwrap_err(),
+            open_bytes("t", 1, b"a", &higher_version).unwrap_err(),
+            open::<std::result::Result<(), ()>>("t", 1, b"a", &unknown_variant).unwrap_err(),
+        ] {
+            let message = error.to_string();
+            assert!(message.contains("newer release") && !message.contains("corrupt"), "{message}");
+        }
+        let damaged = open::<u32>("t", 1, b"b", &higher_version).unwrap_err();
+        assert!(matches!(damaged, Error::Corrupt { .. }), "{damaged}");
     }
 
     #[test]

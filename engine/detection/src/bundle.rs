@@ -52,7 +52,9 @@ pub enum Error {
         reason: String,
     },
     /// No detector of this build reads the artifact.
-    #[error("class {class}: this build has no detector {detector} of format {format}")]
+    #[error(
+        "class {class}: this build has no detector {detector} of format {format}; another release wrote the bundle"
+    )]
     Unknown {
         /// Which class.
         class: &'static str,

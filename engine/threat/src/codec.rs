@@ -22,7 +22,10 @@ pub enum Error {
     #[error("empty frame")]
     Empty,
     /// Written by another version of the format.
-    #[error("frame has version {found}, this build reads {expected}")]
+    #[error(
+        "frame has version {found}, this build reads {expected}{}",
+        if found > expected { "; a newer release wrote it" } else { "" }
+    )]
     Version {
         /// The version byte read.
         found: u8,
@@ -38,6 +41,18 @@ pub enum Error {
     /// The bytes are not such a value.
     #[error("cannot decode: {0}")]
     Decode(#[from] DecodeError),
+}
+
+impl Error {
+    /// Returns whether a newer release explains this error, given that the bytes passed their
+    /// checksum: they have a higher version, or variants or fields that this build lacks.
+    pub const fn suggests_newer_release(&self) -> bool {
+        match self {
+            Self::Version { found, expected } => *found > *expected,
+            Self::Decode(_) | Self::Trailing(_) => true,
+            Self::TooLarge(_) | Self::Empty | Self::Encode(_) => false,
+        }
+    }
 }
 
 fn config() -> impl Config {

@@ -157,7 +157,8 @@ pub fn restore(config: &Path, from: &Path) -> Result<About, Error> {
     let about: About =
         serde_json::from_str(&read(&path)?).map_err(|e| content(&path, e.to_string()))?;
     if about.format != FORMAT {
-        let reason = format!("format {}: this version reads {FORMAT}", about.format);
+        let hint = if about.format > FORMAT { "; a newer release wrote the backup" } else { "" };
+        let reason = format!("format {}: this version reads {FORMAT}{hint}", about.format);
         return Err(content(&path, reason));
     }
     if (&about.cluster, &about.node) != (&config.cluster, &config.name) {

@@ -52,7 +52,8 @@ pub(super) fn unpack(frame: &[u8]) -> Result<Vec<Write>> {
     let (length, rest) = frame.split_first_chunk::<LENGTH>().ok_or_else(corrupt)?;
     let length = u32::from_le_bytes(*length) as usize;
     let (heads, mut records) = rest.split_at_checked(length).ok_or_else(corrupt)?;
-    let heads: Vec<Head> = codec::decode(VERSION, heads).map_err(|_| corrupt())?;
+    let heads: Vec<Head> = codec::decode(VERSION, heads)
+        .map_err(|error| Error::undecodable("a frame of the consensus journal", &error))?;
     let mut record = |(id, length): (LogId, u32)| {
         let (own, others) = records.split_at_checked(length as usize).ok_or_else(corrupt)?;
         records = others;

@@ -9,7 +9,7 @@ use crate::consensus::types::{
 };
 use openraft::storage::{RaftStateMachine, Snapshot};
 use openraft::{EntryPayload, OptionalSend, RaftSnapshotBuilder};
-use regions::control_log::ControlLog;
+use regions::control_log::{self, ControlLog};
 use std::io::Cursor;
 use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard};
 use threat::mutants::{Mutant, is_live};
@@ -50,11 +50,12 @@ fn count(last: Option<LogId>) -> u64 {
 }
 
 fn decode(bytes: &[u8]) -> store::Result<ControlLog> {
-    let corrupt = |e| store::Error::Corrupt { what: format!("{e}") };
+    let undecodable =
+        |control_log::Error::Codec(e)| store::Error::undecodable("the control log", &e);
     if bytes.is_empty() {
         Ok(ControlLog::default())
     } else {
-        ControlLog::decode(bytes).map_err(corrupt)
+        ControlLog::decode(bytes).map_err(undecodable)
     }
 }
 
