@@ -378,7 +378,7 @@ fn links(config: &NodeConfig, credentials: Credentials) -> Arc<Fabric> {
 fn open(config: &NodeConfig, fatal: Fatal) -> Result<(Storage, replication::Storage), Error> {
     let storage = Storage::open(&config.data, fatal.clone()).map_err(|e| promises(config, e))?;
     let threats = replication::Storage::open(&config.data, &config.cluster, fatal)?;
-    Ok((storage, threats.retaining(config.retention())))
+    Ok((storage.limited_to(config.feature_level), threats.retaining(config.retention())))
 }
 
 /// Says what to do about files of consensus that are corrupt.

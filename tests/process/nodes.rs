@@ -77,6 +77,11 @@ pub fn done(command: &mut Command) -> String {
 
 impl World {
     pub fn start() -> Self {
+        Self::start_at_level(None)
+    }
+
+    /// Starts nodes that support only the given feature level, as an older release does.
+    pub fn start_at_level(level: Option<u32>) -> Self {
         let folder = tempfile::tempdir().unwrap();
         let at = folder.path();
         done(watchfire(at).args(["config", "template", "3-region", "--cluster", "prod"]));
@@ -112,6 +117,9 @@ impl World {
         let shim = compile(at);
         let flags = BTreeSet::new();
         let mut world = Self { folder, nodes: BTreeMap::new(), shim, flags };
+        for name in NAMES {
+            world.set_level(name, level);
+        }
         done(world.command("eu-1").args(["--found", "--end-when-ready"]));
         for name in NAMES {
             world.run(name);
@@ -120,6 +128,15 @@ impl World {
             world.ready(name);
         }
         world
+    }
+
+    /// Sets or clears `feature_level` for the next start of a node.
+    pub fn set_level(&self, name: &str, level: Option<u32>) {
+        let path = self.at().join(format!("{name}.toml"));
+        let config = fs::read_to_string(&path).unwrap();
+        let rest = config.split_inclusive('\n').filter(|line| !line.starts_with("feature_level"));
+        let first = level.map(|level| format!("feature_level = {level}\n")).unwrap_or_default();
+        fs::write(path, first + &rest.collect::<String>()).unwrap();
     }
 
     pub fn at(&self) -> &Path {
