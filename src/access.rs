@@ -18,7 +18,7 @@ const AFTER: &str = "\
 People sign in to the API with a link that counts once, and then with the password that they set.
 Programs send a key. All nodes of the cluster know both. A role says what somebody may change:
 viewer, auditor, analyst, responder, detection-engineer, ml-engineer, platform-operator,
-chaos-operator or admin.
+chaos-operator or admin. The role shipper may send logs and nothing else, not even read.
 
 Examples:
   watchfire access invite ann --role analyst      a link that signs ann in, within a day

@@ -85,7 +85,7 @@ pub struct Issue {
     #[arg(long)]
     operator: bool,
     /// The operator's role: viewer, auditor, analyst, responder, detection-engineer, ml-engineer,
-    /// platform-operator, chaos-operator or admin
+    /// platform-operator, chaos-operator, shipper or admin
     #[arg(long, value_name = "ROLE", default_value_t = Role::Admin, requires = "operator")]
     role: Role,
     /// Days until the certificate expires

@@ -220,7 +220,7 @@ const SNAPSHOT: &str = r#"{"snapshot":"/api/v1/findings"}"#;
 async fn step(mut reading: Reading) -> Option<(Result<Event, Infallible>, Reading)> {
     loop {
         let over = *reading.news.borrow_and_update() == OVER;
-        if over || reading.api.caller(&reading.who).is_err() {
+        if over || !reading.api.can_read(&reading.who) {
             return None;
         }
         let entry = match reading.cursor.look(&reading.api) {

@@ -175,9 +175,12 @@ impl Guard {
         };
         let response = repeats.keep(named, response).await;
         if !response.status().is_success() {
+            // After a server error, such as a timeout, the change may still have been applied.
+            let is_unknown = response.status().is_server_error();
+            let outcome = if is_unknown { "outcome unknown" } else { "not done" };
             // It is known from the first note that it was tried.
             let _untold =
-                self.shared.note(caller, &what, format!("not done: {}", response.status()));
+                self.shared.note(caller, &what, format!("{outcome}: {}", response.status()));
             let _untold = _untold.await.is_err();
         }
         Ok(response.into_response())
@@ -256,6 +259,11 @@ impl Shared {
         if let Some(Ok(header)) = token.map(tokens::header) {
             issuer.hear_for(&header).await;
         }
+    }
+
+    /// Returns whether the request's credentials are still valid and allow reading.
+    pub fn can_read(&self, headers: &HeaderMap) -> bool {
+        self.caller(headers).is_ok_and(|caller| caller.role.may(Permission::Read))
     }
 
     /// Who asks.

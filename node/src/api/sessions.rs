@@ -12,11 +12,12 @@ use axum::http::StatusCode;
 use axum::http::header::{HeaderMap, SET_COOKIE};
 use axum::response::{AppendHeaders, IntoResponse};
 use axum::{Extension, Json};
-use regions::control_log::Command;
 use regions::control_log::access::{Caller, Kind, PassId};
+use regions::control_log::{Command, ControlLog};
 use regions::roles::{Permission, Role};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use threat::{Text, Timestamp};
 use utoipa::ToSchema;
 
 /// What shows who somebody is.
@@ -66,11 +67,29 @@ pub struct Password {
     /// 12 to 128 characters.
     #[schema(min_length = 12, max_length = 128)]
     password: String,
+    /// The current password. Not needed if there is none, or within 15 minutes of signing in by a
+    /// link.
+    current_password: Option<String>,
+}
+
+/// How long a session that began with a link may replace a forgotten password. After that, a
+/// stolen or unattended session cannot take over the account.
+const RESET_SECS: f64 = 15.0 * 60.0;
+
+/// The issuer of a session that began with a password. One from a link names the link's issuer.
+const BY_PASSWORD: &str = "(password)";
+
+/// Returns the hash of the password that the holder of a session must show to set a new one.
+fn required_password(log: &ControlLog, session: &PassId, now: Timestamp) -> Option<Text> {
+    let session = log.access().passes().get(session)?;
+    let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_SECS;
+    log.access().people().get(&session.name)?.password.clone().filter(|_| !is_reset)
 }
 
 fn me(caller: &Caller) -> Me {
     let writes = caller.role.writes().iter().map(|resource| Permission::Write(*resource));
-    let permissions = [Permission::Read].into_iter().chain(writes);
+    let permissions =
+        [Permission::Read].into_iter().filter(|read| caller.role.may(*read)).chain(writes);
     Me {
         name: caller.name.to_string(),
         role: caller.role,
@@ -119,7 +138,7 @@ pub async fn sign_in(
                 let detail = "there is no such person with this password";
                 return Err(Problem::new(StatusCode::UNAUTHORIZED, detail));
             }
-            let session = pass(Kind::Session, &name, Role::Viewer, &name, SESSION_SECS);
+            let session = pass(Kind::Session, &name, Role::Viewer, BY_PASSWORD, SESSION_SECS);
             ("a password", SESSION_SECS, session)
         }
     };
@@ -178,6 +197,7 @@ pub async fn who(Extension(caller): Extension<Caller>) -> Json<Me> {
 /// Set one's own password
 ///
 /// It signs in on other machines, and when the session has ended. All other sessions end.
+/// Replacing a password needs the current one.
 #[utoipa::path(
     put,
     path = "/api/v1/me/password",
@@ -200,8 +220,17 @@ pub async fn set_password(
         let detail = "the issuer has your password: with one here, you would stay when you left it";
         return Err(Problem::new(StatusCode::CONFLICT, detail));
     }
-    let (name, hash) = (caller.name, api.passwords.hash(new.password).await?);
     let keep = shown(&headers, &api.cookie).map(|secret| PassId::of(secret.as_bytes()));
+    let required = api.agreement.read(|log| required_password(log, &keep?, api.clock.wall()))?;
+    if required.is_some() {
+        api.guesses.take(&caller.name)?;
+        if !api.passwords.fits(new.current_password.unwrap_or_default(), required).await? {
+            let detail = "the current password is missing or wrong. If you forgot it, ask an \
+                          administrator for a new sign-in link";
+            return Err(Problem::new(StatusCode::FORBIDDEN, detail));
+        }
+    }
+    let (name, hash) = (caller.name, api.passwords.hash(new.password).await?);
     api.agreement.propose(Command::SetPassword { name, hash, keep }).await?;
     Ok(StatusCode::NO_CONTENT)
 }

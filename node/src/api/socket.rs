@@ -92,7 +92,7 @@ pub async fn socket(
 async fn talk(api: &Shared, who: &HeaderMap, socket: &mut WebSocket) {
     let (mut channels, mut news) = (BTreeMap::new(), api.hub.news());
     loop {
-        if *news.borrow_and_update() == OVER || api.caller(who).is_err() {
+        if *news.borrow_and_update() == OVER || !api.can_read(who) {
             return;
         }
         let text = match next(api, &mut channels) {

@@ -95,10 +95,14 @@ pub async fn act(
     let Ok(caller) = api.caller(headers) else {
         return Redirect::to(&sign_in::path(to)).into_response();
     };
+    // Some forms read findings before they call the API.
+    if !api.can_read(headers) {
+        return problem(StatusCode::FORBIDDEN, "this role may only send logs");
+    }
     let token = field("token").map_or("", String::as_str);
     let planned = match deed {
         "sign-out" => return sign_out(routes, headers).await,
-        "password" => password(field("password"), field("again")),
+        "password" => password(field("password"), field("again"), field("current")),
         "undo" => match api.console.done.find(&caller.name, token) {
             Some(told) => Ok((told.back, "Taken back".to_owned(), Vec::new())),
             None => Err("this can no longer be taken back here".to_owned()),
@@ -213,12 +217,13 @@ fn with_cookies(answer: &Response, mut told: Response) -> Response {
 /// What is to be asked for, in words, and what takes it back.
 pub(super) type Planned = Result<(Vec<Deed>, String, Vec<Deed>), String>;
 
-fn password(new: Option<&String>, again: Option<&String>) -> Planned {
+fn password(new: Option<&String>, again: Option<&String>, current: Option<&String>) -> Planned {
     if new.is_none() || new != again {
         return Err("both passwords have to be the same".into());
     }
     let path = "/api/v1/me/password".into();
-    let deed = Deed { method: "PUT", path, body: json!({ "password": new }) };
+    let deed =
+        Deed { method: "PUT", path, body: json!({ "password": new, "current_password": current }) };
     Ok((vec![deed], "Your password is set; other sessions have ended".into(), Vec::new()))
 }
 

@@ -123,7 +123,7 @@ pub async fn follow(
 
 async fn step(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
     loop {
-        if tab.api.caller(&tab.who).is_err() {
+        if !tab.api.can_read(&tab.who) {
             return None;
         }
         let parts = Arc::clone(&tab.news.borrow_and_update());

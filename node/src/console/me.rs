@@ -25,6 +25,10 @@ pub fn page(ask: &Ask) -> Sheet {
                           your other sessions end when you set it." }
                 input type="hidden" name="back" value="/me";
                 input type="text" name="name" value=(name) autocomplete="username" hidden;
+                label.field { span { "Current password (leave it empty if you have none, or have \
+                                      just signed in by a link)" }
+                    input name="current" type="password" maxlength="128"
+                        autocomplete="current-password"; }
                 label.field { span { "New password, 12 characters or more" }
                     input name="password" type="password" minlength="12" maxlength="128" required
                         autocomplete="new-password"; }

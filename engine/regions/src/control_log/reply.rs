@@ -121,7 +121,7 @@ pub enum Refusal {
     #[error("{0}: {1} is over the limit of {2}")]
     TooLarge(Noun, u64, u64),
     /// There are as many as may be.
-    #[error("the limit of {1} is reached: {0}")]
+    #[error("the limit of {1} is reached: {what}", what = describe_full(*.0, *.1))]
     Full(Noun, u64),
     /// Somebody changed it in between; look at it anew.
     #[error("stale epoch: expected {expected}, the current one is {current}")]
@@ -234,6 +234,23 @@ pub enum Refusal {
     /// cannot decode this variant: it is neither stored nor sent.
     #[error("{0}")]
     Unsupported(Text),
+}
+
+/// Names what is full, with advice. Replies are replicated state, so links and keys keep sharing
+/// one noun and are distinguished by their limits.
+fn describe_full(noun: Noun, limit: u64) -> String {
+    match noun {
+        Noun::Pass if limit == super::limits::KEY_PASSES as u64 => {
+            "API keys. Revoke unused ones with `watchfire access revoke`; many shippers can share \
+             one key"
+        }
+        Noun::Pass => "unused sign-in links. Revoke some with `watchfire access revoke`",
+        Noun::Run => {
+            "unfinished playbook runs. Answer or stop some; `watchfire respond list` shows them"
+        }
+        _ => return noun.to_string(),
+    }
+    .to_owned()
 }
 
 /// What a part of the log answers.
