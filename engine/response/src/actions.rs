@@ -14,6 +14,7 @@ pub mod nftables;
 pub mod openc2;
 mod orders;
 mod place;
+mod redact;
 mod settle;
 mod site;
 pub mod ssh;
@@ -26,6 +27,7 @@ mod words;
 pub use errand::{Errand, Manner, Step};
 pub use orders::{Error, tasks};
 pub use place::{Login, Place};
+pub use redact::redact_urls;
 pub use site::{Actuator, Site};
 pub use task::Task;
 
@@ -90,11 +92,11 @@ impl Request {
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Self::Program { argv, .. } => f.write_str(&place::quoted(argv)),
+            Self::Program { argv, .. } => f.write_str(&redact_urls(&place::quoted(argv))),
             Self::Http { method, url, .. } => {
-                write!(f, "{method} {}", url.split('?').next().unwrap_or_default())
+                write!(f, "{method} {}", redact_urls(url))
             }
-            Self::Ssh { login, line, .. } => write!(f, "{login}: {line}"),
+            Self::Ssh { login, line, .. } => write!(f, "{login}: {}", redact_urls(line)),
         }
     }
 }

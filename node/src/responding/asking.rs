@@ -72,7 +72,9 @@ impl Responses {
                 }
             }
             run::Asked::Manual { order, .. } => format!("please do: {}", text(&order.command)),
-            run::Asked::Outcome { reason, .. } => format!("was it done? {reason}"),
+            run::Asked::Outcome { reason, .. } => {
+                format!("was it done? {}", response::actions::redact_urls(reason))
+            }
             run::Asked::Undo { command, .. } => format!("please undo: {}", text(command)),
         };
         let note = question.note.as_ref().map_or_else(String::new, |note| format!(" ({note})"));

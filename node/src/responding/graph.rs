@@ -3,6 +3,7 @@
 
 use super::message::{Step, Vertex};
 use crate::report::words::time;
+use response::actions::redact_urls;
 use response::document::{Kind, Playbook};
 use response::run::{Run, Shown, Status};
 use std::collections::BTreeSet;
@@ -90,7 +91,7 @@ pub fn told(run: &Run, shown: &Shown, depth: usize) -> Step {
         name: name.or(shown.step.split("--").next()).unwrap_or_default().to_owned(),
         status: status(shown.status).into(),
         since: shown.since.map(time),
-        result: shown.result.clone(),
+        result: redact_urls(&shown.result),
         depth,
     }
 }

@@ -4,7 +4,7 @@
 //! is undone by a step of the playbook alone. One that may have been asked already is asked again
 //! only where that does no harm.
 
-use super::{Next, Reply, Request};
+use super::{Next, Reply, Request, redact_urls};
 use crate::document::{Http, Target};
 use crate::order::Key;
 use crate::safety::is_name;
@@ -37,7 +37,7 @@ pub struct Call {
 /// Without what may be secret.
 impl fmt::Display for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.method, self.url.split('?').next().unwrap_or_default())
+        write!(f, "{} {}", self.method, redact_urls(&self.url))
     }
 }
 
@@ -51,7 +51,7 @@ impl Call {
     pub fn new(http: &Http, server: &Target, key: &Key, json: &str) -> Result<Self, String> {
         let (method, path) = http
             .request()
-            .ok_or_else(|| format!("{:?} is not the first line of a request", http.command))?;
+            .ok_or("the command is not the first line of a request, such as GET /path HTTP/1.1")?;
         let body = match (&http.content, &http.content_b64) {
             (Some(text), _) => text.clone().into_bytes(),
             (None, Some(coded)) => {
@@ -102,6 +102,14 @@ impl Call {
         }
     }
 
+    /// Removes the URL's path and query from an error; servers often repeat them.
+    fn redact(&self, error: &str) -> String {
+        let after_scheme = self.url.split_once("://").map_or("", |(_, rest)| rest);
+        let secret = after_scheme.find(['/', '?']).map_or("", |at| &after_scheme[at..]);
+        let parts = secret.split('?').filter(|part| part.len() > 1);
+        parts.fold(redact_urls(error), |error, part| error.replace(part, "…"))
+    }
+
     /// Sends it, and gives what was answered. With `begun` it may have been sent before.
     pub fn send(&self, begun: bool, replies: &[Reply]) -> Next<String> {
         let is_repeatable = !self.changes() || REPEATABLE.contains(&self.method.as_str());
@@ -110,7 +118,7 @@ impl Call {
                 Next::Unknown("it may have been sent before, and cannot be asked about".to_owned())
             }
             None => Next::Ask(self.request()),
-            Some(reply) => match (reply, reply.refusal()) {
+            Some(reply) => match (reply, reply.refusal().map(|why| self.redact(&why))) {
                 (_, None) => Next::Done(reply.text().to_owned()),
                 // A gateway that had no answer in time does not know either.
                 (Reply::Lost(_) | Reply::Answer { status: 502 | 504, .. }, Some(why))
@@ -134,14 +142,16 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
             None => return Err("neither agent nor target has an address".to_owned()),
         },
     };
-    let scheme = base.find("://").map(|at| at + 3).ok_or_else(|| format!("{base:?} is no URL"))?;
+    let scheme = base.find("://").map(|at| at + 3).ok_or("the server's URL has no scheme")?;
     let end = base[scheme..].find('/').map_or(base.len(), |at| scheme + at);
     let (origin, prefix) = base.split_at(end);
     if path.contains("://") {
         // A path that is a whole URL leads to the same server or nowhere.
         let rest =
             path.strip_prefix(origin).filter(|rest| rest.is_empty() || rest.starts_with('/'));
-        return rest.map(|_| path.to_owned()).ok_or_else(|| format!("{path} is not at {origin}"));
+        return rest
+            .map(|_| path.to_owned())
+            .ok_or_else(|| redact_urls(&format!("{path} is not at {origin}")));
     }
     let prefix = prefix.trim_end_matches('/');
     checked(match path {
@@ -155,7 +165,11 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
 fn checked(url: String) -> Result<String, String> {
     let is_http = url.starts_with("https://") || url.starts_with("http://");
     let is_whole = !url.contains(|c: char| c.is_whitespace() || c.is_control());
-    if is_http && is_whole { Ok(url) } else { Err(format!("{url:?} is no URL of HTTP")) }
+    if is_http && is_whole {
+        Ok(url)
+    } else {
+        Err("the URL must start with http:// or https:// and contain no spaces".to_owned())
+    }
 }
 
 /// Scheme, host and port of a server that has no URL.

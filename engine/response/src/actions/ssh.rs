@@ -20,8 +20,8 @@ pub struct Line {
 impl fmt::Display for Line {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.place {
-            Place::Here => f.write_str(&self.text),
-            Place::Ssh(login) => write!(f, "{login}: {}", self.text),
+            Place::Here => f.write_str(&super::redact_urls(&self.text)),
+            Place::Ssh(login) => write!(f, "{login}: {}", super::redact_urls(&self.text)),
         }
     }
 }

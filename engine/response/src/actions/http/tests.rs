@@ -97,7 +97,7 @@ fn requests_have_what_the_playbook_says_and_a_key_if_they_change_something() {
     assert_eq!(headers, expected);
     assert_eq!(made.body, br#"{"account":"$(touch x)"}"#);
     // What is shown has no secret in it.
-    assert_eq!(format!("{:?}", made.request()), "POST https://a.example/block");
+    assert_eq!(format!("{:?}", made.request()), "POST https://a.example/…");
     http.headers.insert("X-B".into(), vec!["1\r\nHost: b".into()]);
     assert!(Call::new(&http, &server, &key("one"), "application/json").is_err());
 }

@@ -136,7 +136,7 @@ fn a_dry_run_is_the_same_and_ends_before_anything_changes() {
                 _ => Reply::Answer { status: 200, body: "null".into() },
             });
         };
-        let words = ["nft -j -f -", "POST https://a.example/v1/alerts"];
+        let words = ["nft -j -f -", "POST https://a.example/…"];
         assert!(words.contains(&would.to_string().as_str()), "{would}");
     }
 }
