@@ -24,6 +24,9 @@ const NO_LEADER_PAUSE: Duration = Duration::from_millis(50);
 /// How every release starts its refusal of a request that it cannot decode.
 pub(crate) const UNDECODABLE: &str = "not a message";
 
+/// The refusal of [`ControlRequest::HandleIf`] when its condition fails.
+pub const CONFLICT: &str = "the finding was changed since you read it; read it again";
+
 /// What a node is asked.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ControlRequest {
@@ -122,6 +125,14 @@ pub enum ControlRequest {
     Reach,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
+    /// As [`Self::Handle`], but refused with [`CONFLICT`] if the finding's triage has changed.
+    /// Only nodes send it; any node passes it on to the leader.
+    HandleIf {
+        /// The finding as the caller read it.
+        seen: Box<Record>,
+        /// The change.
+        said: Box<Said>,
+    },
 }
 
 /// What a node says.
@@ -266,6 +277,17 @@ pub enum Error {
     /// Nobody leads.
     #[error("no leader within {0:?}: a majority of the voters has to be there")]
     NoLeader(Duration),
+}
+
+impl Error {
+    /// Returns whether the request may have reached a node although no answer came back.
+    pub fn may_have_arrived(&self) -> bool {
+        match self {
+            Self::Link(LinkError::NotConnected(reason)) => reason == crate::fabric::ENDED,
+            Self::Link(LinkError::Timeout | LinkError::Io(_)) | Self::Codec(_) => true,
+            _ => false,
+        }
+    }
 }
 
 pub(crate) fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {

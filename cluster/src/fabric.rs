@@ -38,5 +38,8 @@ pub use secured::{Known, Secured};
 pub use tls::{Credentials, accepted};
 pub use transport::{BoxStream, Listener, Stream, Transport};
 
+/// Why a request that was already sent got no answer when its connection closed.
+pub(crate) const ENDED: &str = "the connection ended";
+
 #[cfg(test)]
 mod tests;

@@ -13,6 +13,7 @@ mod permissions;
 mod restored;
 mod services;
 mod standing;
+mod triage;
 mod view;
 
 use crate::BoxFuture;
@@ -135,6 +136,8 @@ pub(crate) struct Inner {
     profile: Profile,
     /// Members change one at a time.
     changing: Mutex<()>,
+    /// Conditional triage is applied one change at a time.
+    triaging: Mutex<()>,
     unreached: Seldom,
     gate: OnceLock<std::sync::Weak<Gate>>,
     data: Arc<dyn Answer>,
@@ -190,6 +193,7 @@ impl Member {
                 nonce,
                 profile,
                 changing: Mutex::default(),
+                triaging: Mutex::default(),
                 unreached: Seldom::new(TOLD_EVERY),
                 gate: OnceLock::new(),
                 data: parts.data,

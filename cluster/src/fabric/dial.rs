@@ -346,7 +346,7 @@ impl Waiting {
 
     fn end(&mut self) {
         for (_, tell) in std::mem::take(&mut self.tells) {
-            let _ = tell.send(Err(Error::NotConnected("the connection ended".into())));
+            let _ = tell.send(Err(Error::NotConnected(super::ENDED.into())));
         }
     }
 }

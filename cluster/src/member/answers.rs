@@ -138,6 +138,10 @@ impl Inner {
         if standing == Standing::Stranger && !is_for_strangers(request) {
             return Err(format!("{} is no member here", caller.identity));
         }
+        // It carries a whole finding, which is merged into the replicated state.
+        if standing == Standing::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
+            return Err("only nodes send conditional triage; use the API".into());
+        }
         // Whoever may send logs has to find the nodes that take them.
         let is_status = matches!(request, ControlRequest::Status { .. });
         if is_status && caller.may(Permission::Write(Resource::Events)).is_ok() {
@@ -170,6 +174,7 @@ impl Inner {
                 threats(self.replication.found_in(source, start, &query).await)
             }
             ControlRequest::Handle { id, said } => self.handle(id, &said).await,
+            ControlRequest::HandleIf { seen, said } => self.triage_if_unchanged(seen, said).await?,
             ControlRequest::Models(asked) => {
                 ControlResponse::Models(self.models.answer(caller, asked).await)
             }
@@ -236,7 +241,7 @@ impl Inner {
         Ok(self.consensus.read_linearizable(AGREE_TIME, read).await?.1)
     }
 
-    async fn handle(&self, id: ThreatId, said: &Said) -> ControlResponse {
+    pub(super) async fn handle(&self, id: ThreatId, said: &Said) -> ControlResponse {
         match self.replication.handle(id, said).await {
             Ok(record) => ControlResponse::Threat(Box::new(record)),
             Err(replication::Error::Stopped) => {

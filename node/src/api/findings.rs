@@ -7,7 +7,7 @@ use super::limits::{IDS, PAGE};
 use super::problem::Problem;
 use crate::explanation::Depth;
 use crate::findings::{FindingRef, Stored, parse_finding_id};
-use crate::operations::{ThreatView, changes};
+use crate::operations::{self, ThreatView, changes};
 use crate::report::evidence::rules_json;
 use crate::summary::incident_json;
 use axum::Json;
@@ -15,6 +15,7 @@ use axum::extract::{Path, Query, State};
 use axum::http::header::{ETAG, HeaderMap, IF_MATCH, IF_NONE_MATCH};
 use axum::http::{HeaderName, HeaderValue, StatusCode};
 use axum::response::{AppendHeaders, IntoResponse, Response};
+use cluster::control::CONFLICT;
 use cluster::replication::{Query as Wanted, Rank, Record, Said};
 use detection::calibration::Budget;
 use regions::threats::Status;
@@ -114,7 +115,7 @@ fn tag(view: &ThreatView) -> String {
 /// Whether people said nothing more of a finding since it had this tag: events may have come.
 fn is_as_said(known: &HeaderValue, view: &ThreatView) -> bool {
     let said = |tag: &str| tag.split('-').next().map(str::to_owned);
-    known.to_str().is_ok_and(|known| known == "*" || said(known) == said(&tag(view)))
+    known.to_str().is_ok_and(|known| said(known) == said(&tag(view)))
 }
 
 pub(super) fn named(id: &str) -> Result<FindingRef, Problem> {
@@ -268,7 +269,7 @@ impl Change {
 /// Triage a finding
 ///
 /// With `If-Match` nothing is changed when somebody else changed it since; new events do not count.
-/// Other nodes hear of a change within a second: until then they would overwrite it.
+/// Of concurrent changes with the same tag, at any nodes, exactly one succeeds.
 #[utoipa::path(
     patch,
     path = "/api/v1/findings/{id}",
@@ -293,13 +294,17 @@ pub async fn triage(
     let _alone = api.triage.lock().await;
     let (_, record) = api.findings.threat(&named(&id)?).await?;
     let view = ThreatView::from(&record);
-    if headers.get(IF_MATCH).is_some_and(|known| !is_as_said(known, &view)) {
-        let detail = "somebody changed it since you looked: look at it anew";
-        return Err(Problem::new(StatusCode::PRECONDITION_FAILED, detail));
+    let conflict = || Problem::new(StatusCode::PRECONDITION_FAILED, CONFLICT);
+    let condition = headers.get(IF_MATCH).filter(|known| *known != "*");
+    if condition.is_some_and(|known| !is_as_said(known, &view)) {
+        return Err(conflict());
     }
-    let changed: Record = match changes(&record, &said).is_empty() {
-        true => record,
-        false => api.findings.handle(record, &said).await?.record,
+    let changed: Record = match &api.findings {
+        _ if changes(&record, &said).is_empty() => record,
+        operations::Findings::Cluster(_, node) if condition.is_some() => {
+            node.handle_if(record, &said).await?.ok_or_else(conflict)?
+        }
+        findings => findings.handle(record, &said).await?.record,
     };
     Ok(tagged(ThreatView::from(&changed)))
 }

@@ -4,7 +4,7 @@ use super::asking::{ask, unexpected};
 use super::{Error, Node};
 use crate::findings::FindingRef;
 use crate::report::words::{time, visible};
-use cluster::control::{ControlRequest, ControlResponse};
+use cluster::control::{CONFLICT, ControlRequest, ControlResponse};
 use cluster::replication::{Page, Query, Rank, Record, Said};
 use regions::threats::{Handling, Status};
 use serde::Serialize;
@@ -277,8 +277,25 @@ impl Node {
     /// # Errors
     /// Any [`Error`]. After [`Error::OutcomeUnknown`] it is safe to repeat the request.
     pub async fn handle(&self, id: ThreatId, said: &Said) -> Result<Record, Error> {
-        let request = ControlRequest::Handle { id, said: Box::new(said.clone()) };
-        match ask(&self.fabric, &self.address, &request, NODE_TIME).await {
+        self.triage(&ControlRequest::Handle { id, said: Box::new(said.clone()) }).await
+    }
+
+    /// Applies a change unless any node has conditionally changed the finding since it was `seen`.
+    /// Returns none in that case.
+    ///
+    /// # Errors
+    /// As [`Self::handle`].
+    pub async fn handle_if(&self, seen: Record, said: &Said) -> Result<Option<Record>, Error> {
+        let request =
+            ControlRequest::HandleIf { seen: Box::new(seen), said: Box::new(said.clone()) };
+        match self.triage(&request).await {
+            Err(Error::Declined(reason)) if reason == CONFLICT => Ok(None),
+            result => result.map(Some),
+        }
+    }
+
+    async fn triage(&self, request: &ControlRequest) -> Result<Record, Error> {
+        match ask(&self.fabric, &self.address, request, NODE_TIME).await {
             Ok(ControlResponse::Threat(record)) => Ok(*record),
             Ok(other) => unexpected(&other),
             Err(Error::Control(error)) => Err(Error::OutcomeUnknown(error.to_string())),
