@@ -9,6 +9,7 @@ pub mod message;
 
 use crate::assembly::{bears_restart, bears_stop};
 use crate::health::Health;
+use crate::rollout::asking::unknown_outcome;
 use actors::observe::{Directory, Listing};
 use actors::ports::Clock;
 use actors::service::Service;
@@ -344,12 +345,20 @@ async fn answer(
 ) -> Result<StewardResponse, String> {
     let body = encode(request).map_err(|e| e.to_string())?;
     let asked = control::ask(fabric, address, &ControlRequest::Actors(body), within).await;
-    match asked.map_err(|e| e.to_string())? {
+    // A command whose answer is lost or late may have been carried out.
+    let is_command = matches!(request, StewardRequest::Act { .. });
+    let unanswered = |why: String| if is_command { unknown_outcome(why) } else { why };
+    let asked = asked.map_err(|error| match error.may_have_arrived() {
+        true => unanswered(error.to_string()),
+        false => error.to_string(),
+    });
+    match asked? {
         ControlResponse::Actors(bytes) => match decode(&bytes).map_err(|e| e.to_string())? {
             StewardResponse::Refused(reason) => Err(reason),
             response => Ok(response),
         },
-        ControlResponse::Refused(reason) | ControlResponse::Unknown(reason) => Err(reason),
+        ControlResponse::Refused(reason) => Err(reason),
+        ControlResponse::Unknown(reason) => Err(unanswered(reason)),
         other => Err(format!("it says {other:?}")),
     }
 }

@@ -74,13 +74,13 @@ impl Agreement {
     /// Has a command agreed on.
     ///
     /// # Errors
-    /// 409 with the reason when it is refused, 503 when nothing can be agreed on now.
+    /// 409 with the reason when it is refused, 503 when its outcome is unknown.
     pub async fn propose(&self, command: Command) -> Result<Reply, Problem> {
         let reply = match self {
-            Self::Cluster(view) => view.propose(command).await.map_err(|error| {
-                let told = format!("nothing can be agreed on now, ask again: {error}");
-                Problem::new(StatusCode::SERVICE_UNAVAILABLE, told)
-            })?,
+            Self::Cluster(view) => view
+                .propose(command)
+                .await
+                .map_err(|error| Error::OutcomeUnknown(error.to_string()))?,
             Self::Alone(log) => {
                 let mut log = lock(log);
                 let sequence = log.applied() + 1;

@@ -16,7 +16,7 @@ impl Cluster {
     pub async fn act(&self, node: &str, path: &str, act: Act) -> Result<(), Error> {
         let node = self.node(Some(node)).await?;
         let request = StewardRequest::Act { path: path.to_owned(), act };
-        ask_act(&node.fabric, &node.address, &request, TIME).await.map_err(Error::Declined)
+        ask_act(&node.fabric, &node.address, &request, TIME).await.map_err(Error::from_reason)
     }
 
     /// The actors of all nodes, or of the one of this name, as any node knows; with `states`, also

@@ -5,7 +5,7 @@ use crate::host::cluster_files::random;
 use crate::membership::operator;
 use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};
 use cluster::fabric::Fabric;
-use regions::control_log::{Client, Command, Reply, Request};
+use regions::control_log::{Client, Command, Refusal, Reply, Request};
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Debug;
 use std::path::Path;
@@ -199,12 +199,20 @@ pub(super) async fn propose(
         let mut why = String::new();
         for _ in 0..TRIES {
             match ask(fabric, address, &request, CHANGE_TIME).await {
+                // The log no longer knows what became of an earlier try.
+                Ok(ControlResponse::Reply(Reply::Refused(
+                    Refusal::Forgotten { .. } | Refusal::ForgottenClient(_),
+                ))) if !why.is_empty() => break,
                 Ok(ControlResponse::Reply(Reply::Refused(refusal))) => {
                     return Err(Error::Refused(refusal));
                 }
                 Ok(ControlResponse::Reply(Reply::Unchanged)) => return Ok(Outcome::Unchanged),
                 Ok(ControlResponse::Reply(_)) => return Ok(Outcome::Applied),
-                Err(Error::Declined(reason)) => return Err(Error::Declined(reason)),
+                // A refusal before the log says nothing about an earlier try.
+                Err(Error::Declined(reason)) if why.is_empty() => {
+                    return Err(Error::Declined(reason));
+                }
+                Err(Error::OutcomeUnknown(reason)) => why = format!("{address}: {reason}"),
                 Ok(other) => why = format!("{address}: {other:?}"),
                 Err(error) => why = format!("{address}: {error}"),
             }

@@ -149,7 +149,7 @@ impl Cluster {
     pub async fn bundle(&self, version: u64) -> Result<Vec<u8>, Error> {
         let hash = blake3::Hash::from_hex(&self.rollouts().await?.bundle(version)?.hash);
         let hash = hash.map_err(|error| Error::Declined(error.to_string()))?.into();
-        self.hand(|address| {
+        self.submit(|address| {
             Box::pin(async move { asking::pull(&self.fabric, &address, hash).await })
         })
         .await
@@ -172,6 +172,34 @@ impl Cluster {
             }
         }
         Err(Error::NoAnswer(why))
+    }
+
+    /// Sends a change as [`Self::hand`] does. Once an answer is lost, any later failure is an unknown
+    /// outcome: the next node may refuse the change because the first one applied it.
+    pub(super) async fn submit<'a, T>(
+        &'a self,
+        change: impl Fn(String) -> BoxFuture<'a, Result<T, asking::Error>>,
+    ) -> Result<T, Error> {
+        let (mut unreachable, mut lost) = (Vec::new(), None);
+        for address in &self.nodes {
+            match change(address.clone()).await {
+                Err(asking::Error::Control(error)) if error.may_have_arrived() => {
+                    lost = Some(format!("{address}: {error}"));
+                }
+                Err(asking::Error::Control(error)) => {
+                    unreachable.push((address.clone(), error.to_string()));
+                }
+                Err(asking::Error::Refused(reason)) => {
+                    return Err(match lost {
+                        Some(lost) => Error::OutcomeUnknown(format!("{lost}; on retry: {reason}")),
+                        None => Error::Declined(reason),
+                    });
+                }
+                Err(asking::Error::Unknown(reason)) => return Err(Error::OutcomeUnknown(reason)),
+                done => return Ok(done?),
+            }
+        }
+        Err(lost.map_or(Error::NoAnswer(unreachable), Error::OutcomeUnknown))
     }
 
     /// Takes a bundle a step further, or back, if the bundle that all regions use is still the one

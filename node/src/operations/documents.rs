@@ -62,7 +62,7 @@ impl Cluster {
                 async move { asking::give(&self.fabric, &address, (name, known), packed).await },
             )
         };
-        self.hand(give).await
+        self.submit(give).await
     }
 
     /// Takes a document away from all nodes.

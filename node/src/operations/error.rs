@@ -78,6 +78,16 @@ pub enum Error {
     Unexpected(String),
 }
 
+impl Error {
+    /// Classifies the failure text of a node's answer as a refusal or an unknown outcome.
+    pub(super) fn from_reason(reason: String) -> Self {
+        match rollout::asking::Error::from_reason(reason) {
+            rollout::asking::Error::Unknown(cause) => Self::OutcomeUnknown(cause),
+            refusal => Self::Declined(refusal.to_string()),
+        }
+    }
+}
+
 fn lines(all: &[(String, String)]) -> String {
     all.iter().fold(String::new(), |mut text, (address, why)| {
         let _ = write!(text, "\n  {address}: {why}");

@@ -2,6 +2,7 @@
 
 use super::asking::{NODE_TIME, ask, leader, member, propose, unexpected};
 use super::{Answers, Cluster, Error, Outcome};
+use cluster::control::Error::{NoLeader, Unreachable};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus};
 use cluster::coordinator::Link;
 use cluster::fabric::{Caller, Who};
@@ -155,9 +156,14 @@ impl Cluster {
             let command = Command::Bar { name: name.into(), operator: false };
             propose(&self.fabric, &nodes, command).await?;
         }
-        match leader(&self.fabric, &nodes, &request).await? {
-            ControlResponse::Done => Ok(plan),
-            other => unexpected(&other),
+        match leader(&self.fabric, &nodes, &request).await {
+            Ok(ControlResponse::Done) => Ok(plan),
+            Ok(other) => unexpected(&other),
+            // Time ran out, perhaps while a leader was working on it.
+            Err(Error::Control(error @ (NoLeader(_) | Unreachable(_)))) => {
+                Err(Error::OutcomeUnknown(error.to_string()))
+            }
+            Err(error) => Err(error),
         }
     }
 

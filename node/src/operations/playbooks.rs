@@ -57,7 +57,7 @@ impl Cluster {
         let publish = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move { asking::publish(&self.fabric, &address, bytes).await })
         };
-        let (name, version) = self.hand(publish).await?;
+        let (name, version) = self.submit(publish).await?;
         Ok(Published { name, version })
     }
 

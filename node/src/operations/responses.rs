@@ -14,11 +14,16 @@ use regions::control_log::STOPPED;
 impl Cluster {
     async fn about_responses(&self, ask: &Ask) -> Result<Said, Error> {
         let tell = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(async move { asking::responses(&self.fabric, &address, ask).await })
+            Box::pin(async move {
+                match asking::responses(&self.fabric, &address, ask).await? {
+                    Said::Failed(reason) => Err(asking::Error::from_reason(reason)),
+                    said => Ok(said),
+                }
+            })
         };
-        match self.hand(tell).await? {
-            Said::Failed(reason) => Err(Error::Declined(reason)),
-            said => Ok(said),
+        match ask {
+            Ask::Begin(..) | Ask::Answer { .. } | Ask::Stop { .. } => self.submit(tell).await,
+            _ => self.hand(tell).await,
         }
     }
 

@@ -25,7 +25,7 @@ const LOOK_AGAIN: Duration = Duration::from_secs(60);
 const AN_HOUR: usize = 32;
 
 /// Who begins them, in what is kept of a run.
-const BY: &str = "watchfire";
+pub(super) const BY: &str = "watchfire";
 
 impl Responses {
     /// Looks at what changes, and after a gap at everything.

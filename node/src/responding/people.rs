@@ -5,7 +5,9 @@ use super::kept::{Error, Kept};
 use super::message::{Ask, Brief, Detail, Effect, Reply, Said};
 use super::{AGAIN, Responses, asking};
 use crate::report::words::time;
+use crate::rollout::asking::unknown_outcome;
 use cluster::fabric::{Caller, Permission, Resource, Who};
+use response::actions::redact_urls;
 use response::run::{self, Answer, Input, Outcome, Question};
 use threat::Text;
 use tokio::time::sleep;
@@ -70,6 +72,18 @@ impl Responses {
         id: &str,
         input: impl Fn(&Kept) -> Result<Input, String>,
     ) -> Result<(), String> {
+        // Set once a write got no answer. It may be applied, which makes later tries look invalid.
+        let mut lost = None;
+        let result = self.update(id, input, &mut lost).await;
+        result.map_err(|reason| lost.map_or(reason, unknown_outcome))
+    }
+
+    async fn update(
+        &self,
+        id: &str,
+        input: impl Fn(&Kept) -> Result<Input, String>,
+        lost: &mut Option<String>,
+    ) -> Result<(), String> {
         for _ in 0..TRIES {
             let (version, kept) = self.load(id).ok_or_else(|| unknown(id))?;
             let mut kept = kept?;
@@ -100,7 +114,10 @@ impl Responses {
                 Ok(_) => return Ok(()),
                 Err(Error::Refused(reason)) => return Err(reason),
                 Err(Error::Overtaken) => sleep(AGAIN / 20).await,
-                Err(Error::NoAnswer(_)) => sleep(AGAIN).await,
+                Err(Error::NoAnswer(reason)) => {
+                    *lost = Some(reason);
+                    sleep(AGAIN).await;
+                }
             }
         }
         Err("the cluster does not agree on it at the moment: try again".into())
@@ -123,7 +140,7 @@ impl Responses {
             matches!(kept.run.outcome(), Some(Outcome::Stopped { left, .. }) if !left.is_empty());
         let (status, says) = match (kept.run.outcome(), waits) {
             (Some(Outcome::Succeeded), _) => ("succeeded", String::new()),
-            (Some(Outcome::Failed { reason }), _) => ("failed", reason.clone()),
+            (Some(Outcome::Failed { reason }), _) => ("failed", redact_urls(reason)),
             (Some(Outcome::Stopped { by, .. }), _) => {
                 let stays = if stays { ", and not all could be undone" } else { "" };
                 ("stopped", format!("by {by}{stays}"))
@@ -146,7 +163,7 @@ impl Responses {
     }
 
     /// What people are asked now.
-    fn questions(&self, kept: &Kept) -> Vec<Question> {
+    pub(super) fn questions(&self, kept: &Kept) -> Vec<Question> {
         if kept.run.outcome().is_some() {
             return Vec::new();
         }
@@ -170,7 +187,7 @@ impl Responses {
             link: self.config().and_then(|config| config.link(id)),
             questions: self.questions(&kept).iter().map(|one| self.asked(&kept, one)).collect(),
             effects: did
-                .map(|did| Effect { says: did.says.clone(), until: did.lapses.map(time) })
+                .map(|did| Effect { says: redact_urls(&did.says), until: did.lapses.map(time) })
                 .collect(),
         })
     }

@@ -1,11 +1,15 @@
 //! From a playbook and a finding to a run that has not done anything yet.
 
 use super::Responses;
+use super::automatic::BY;
 use super::kept::{About, Error, Kept};
 use super::known::Active;
 use super::message::Begin;
 use crate::host::web::secret;
+use crate::rollout::asking::unknown_outcome;
 use cluster::replication::Record;
+use regions::control_log::ControlLog;
+use regions::control_log::limits::RUNS;
 use response::document::Playbook;
 use response::run::{Run, Start};
 use std::collections::BTreeMap;
@@ -20,15 +24,51 @@ const SHORTEST: usize = 6;
 pub const NOT_SET_UP: &str = "nothing may respond yet: `watchfire respond setup --example` prints \
                               a configuration to begin with";
 
+/// Returns how many runs may be unfinished when one of this kind starts. Approvals wait for up to a
+/// day, so each more urgent kind has room that the others cannot take.
+const fn max_unfinished(is_automatic: bool, awaits_person: bool) -> usize {
+    match (is_automatic, awaits_person) {
+        (true, true) => RUNS / 2,
+        (false, true) => RUNS * 3 / 4,
+        (true, false) => RUNS * 7 / 8,
+        // The control log enforces its own limit.
+        (false, false) => usize::MAX,
+    }
+}
+
 impl Responses {
     /// Runs a playbook; gives the run's id.
     pub(super) async fn begin(&self, begin: Begin, by: &str) -> Result<String, String> {
         let (about, run) = self.started(&begin, by).await?;
         let id = run.id().to_owned();
-        match self.save(None, &Kept::new(about, run)).await {
+        let kept = Kept::new(about, run);
+        let awaits_person = begin.approval || !self.questions(&kept).is_empty();
+        self.check_room(&id, by == BY, awaits_person)?;
+        match self.save(None, &kept).await {
             // Somebody began it a moment ago.
             Ok(_) | Err(Error::Overtaken) => Ok(id),
-            Err(Error::Refused(reason) | Error::NoAnswer(reason)) => Err(reason),
+            Err(Error::Refused(reason)) => Err(reason),
+            Err(Error::NoAnswer(reason)) => Err(unknown_outcome(reason)),
+        }
+    }
+
+    /// Refuses a new run if the remaining room is reserved for more urgent ones. The check is made
+    /// before proposing, so that all releases keep applying the control log identically.
+    fn check_room(&self, id: &str, is_automatic: bool, awaits_person: bool) -> Result<(), String> {
+        let count = |log: &ControlLog| {
+            let runs = log.runs().all();
+            let unfinished = runs.values().filter(|run| run.ended.is_none()).count();
+            (!runs.contains_key(id)).then_some(unfinished)
+        };
+        match self.needs.view.read(count).flatten() {
+            Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
+                Err(format!(
+                    "{unfinished} runs are unfinished, and the remaining room is reserved for runs that \
+                 a person starts without approval. Answer or stop some; `watchfire respond list` \
+                 shows them"
+                ))
+            }
+            _ => Ok(()),
         }
     }
 

@@ -27,8 +27,27 @@ pub enum Error {
     #[error("{0}")]
     Refused(String),
     /// It may have been done.
-    #[error("outcome unknown; it may have been applied: {0}")]
+    #[error("{UNKNOWN}{0}")]
     Unknown(String),
+}
+
+/// How the text of an unknown outcome starts. The answers of released nodes have only one variant
+/// for failures, so an unknown outcome travels in it with this prefix.
+const UNKNOWN: &str = "outcome unknown; it may have been applied: ";
+
+/// Returns the failure text for a change that may have been applied despite `error`.
+pub fn unknown_outcome(error: impl std::fmt::Display) -> String {
+    format!("{UNKNOWN}{error}")
+}
+
+impl Error {
+    /// Classifies the failure text of a node's answer.
+    pub fn from_reason(reason: String) -> Self {
+        match reason.strip_prefix(UNKNOWN) {
+            Some(cause) => Self::Unknown(cause.to_owned()),
+            None => Self::Refused(reason),
+        }
+    }
 }
 
 /// Asks the node at an address.
@@ -55,11 +74,11 @@ fn ask_for_bytes<'a>(
         let body = control::ControlRequest::Models(encode(asked, raw)?);
         match control::ask(fabric, address, &body, ASK_TIME).await? {
             control::ControlResponse::Models(bytes) => match decode(&bytes)? {
-                (ModelResponse::Refused(reason), _) => Err(Error::Refused(reason)),
+                (ModelResponse::Refused(reason), _) => Err(Error::from_reason(reason)),
                 (told, behind) => Ok((told, behind.to_vec())),
             },
-            control::ControlResponse::Refused(reason)
-            | control::ControlResponse::Unknown(reason) => Err(Error::Refused(reason)),
+            control::ControlResponse::Refused(reason) => Err(Error::Refused(reason)),
+            control::ControlResponse::Unknown(reason) => Err(Error::Unknown(reason)),
             other => Err(Error::Refused(format!("{other:?}"))),
         }
     })

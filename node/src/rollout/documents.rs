@@ -218,7 +218,7 @@ impl Core {
         self.put(bytes).await.map_err(|error| error.to_string())?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };
-        match self.needs.view.propose(put).await.map_err(|error| error.to_string())? {
+        match self.needs.view.propose(put).await.map_err(super::asking::unknown_outcome)? {
             Reply::Version(version) => Ok(ModelResponse::Version(version)),
             Reply::Refused(refusal) => {
                 // It may have been agreed on before, if this was asked for twice.

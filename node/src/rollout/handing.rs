@@ -1,5 +1,6 @@
 //! What operators handed over becomes known to the cluster: first it is tested and on this disk.
 
+use super::asking::unknown_outcome;
 use super::message::ModelResponse;
 use super::{Core, Error, playbook_name};
 use detection::bundle::Bundle;
@@ -59,7 +60,7 @@ impl Core {
         match self.needs.view.propose(command).await {
             Ok(Reply::Refused(refusal)) => Err(refusal.to_string()),
             Ok(reply) => Ok(reply),
-            Err(error) => Err(error.to_string()),
+            Err(error) => Err(unknown_outcome(error)),
         }
     }
 }
