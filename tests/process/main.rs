@@ -5,10 +5,12 @@
 
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 
+mod access;
 mod api;
 mod bench;
 mod browser;
 mod bundle;
+mod changes;
 mod clocks;
 mod cluster;
 mod command;
@@ -55,3 +57,4 @@ mod streams;
 mod takeovers;
 mod traces;
 mod up;
+mod upgrades;

@@ -1,0 +1,84 @@
+//! What roles and sessions may do.
+
+use crate::api::{API, admin, ask};
+use crate::cluster::{Up, ports, run, text, until};
+use crate::limits::key;
+use serde_json::{Value, json};
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
+use std::path::Path;
+
+/// Posts a body of any type and returns the status.
+fn post(port: u16, path: &str, auth: &str, kind: &str, body: &str) -> u16 {
+    let mut stream = TcpStream::connect(("127.0.0.1", port + API)).unwrap();
+    let head = format!("POST {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{auth}");
+    let length = body.len();
+    write!(stream, "{head}\r\nContent-Type: {kind}\r\nContent-Length: {length}\r\n\r\n{body}")
+        .unwrap();
+    let mut response = String::new();
+    stream.read_to_string(&mut response).unwrap();
+    response.split(' ').nth(1).unwrap().parse().unwrap()
+}
+
+#[test]
+fn shipper_key_can_only_send_logs() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(11));
+    let _up = Up::start(at, port, &[]);
+    let auth = key(at, "shipper");
+    let line =
+        "Jan 10 10:00:00 web sshd[7]: Accepted publickey for bob from 10.7.0.1 port 4 ssh2\n";
+    until("logs are accepted", || {
+        (post(port, "/api/v1/logs", &auth, "text/plain", line) == 200).then_some(())
+    });
+    for request in [
+        "DELETE /api/v1/members/ap-1",
+        "PUT /api/v1/regions/us/order",
+        "PUT /api/v1/me/password",
+        "GET /api/v1/audit",
+        "GET /api/v1/findings",
+        "GET /api/v1/events",
+        "GET /metrics",
+        "GET /",
+    ] {
+        assert_eq!(ask(port, request, &auth, &Value::Null).unwrap().0, 403, "{request}");
+    }
+    assert_eq!(post(port, "/do/triage", &auth, "application/x-www-form-urlencoded", ""), 403);
+    assert_eq!(text(&run(at, &["cluster", "members"]).stdout).matches("127.0.0.1:").count(), 3);
+}
+
+/// Signs in and returns the session's header line.
+fn sign_in(port: u16, credentials: &Value) -> String {
+    let (status, head, body) = ask(port, "POST /api/v1/sessions", "X: 1", credentials).unwrap();
+    assert_eq!(status, 201, "{body}");
+    format!("Cookie: {}", head.split("set-cookie: ").nth(1).unwrap().split(';').next().unwrap())
+}
+
+fn sign_in_by_link(at: &Path, port: u16) -> String {
+    let printed = text(&run(at, &["access", "invite", "ann"]).stdout);
+    let link = printed[printed.find("wfl_").unwrap()..].split_whitespace().next().unwrap();
+    sign_in(port, &json!({ "link": link }))
+}
+
+#[test]
+fn password_change_needs_the_current_password_or_a_fresh_link() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(16));
+    let _up = Up::start(at, port, &["--regions", "eu"]);
+    // The API listens once the first link works.
+    admin(at, port);
+    let set = |session: &str, body| ask(port, "PUT /api/v1/me/password", session, &body).unwrap().0;
+    let (first, second) = ("the first password", "the second password");
+    assert_eq!(set(&sign_in_by_link(at, port), json!({ "password": first })), 204);
+
+    let session = sign_in(port, &json!({ "name": "ann", "password": first }));
+    assert_eq!(set(&session, json!({ "password": second })), 403);
+    assert_eq!(set(&session, json!({ "password": second, "current_password": second })), 403);
+    let form = "password=the+second+password&again=the+second+password&current=the+first+password";
+    assert_eq!(
+        post(port, "/do/password", &session, "application/x-www-form-urlencoded", form),
+        303
+    );
+
+    assert_eq!(set(&sign_in_by_link(at, port), json!({ "password": first })), 204);
+}

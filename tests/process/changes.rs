@@ -1,0 +1,124 @@
+//! Outcomes of changes: concurrent triage, timeouts, and the limits and secrets of playbook runs.
+
+use crate::api::{ask, kill};
+use crate::cluster::{Up, leader, ports, run, text, until};
+use crate::limits::key;
+use serde_json::{Value, json};
+use std::path::Path;
+
+fn succeed(at: &Path, arguments: &[&str]) -> String {
+    let output = run(at, arguments);
+    assert!(output.status.success(), "{arguments:?}: {output:?}");
+    text(&output.stdout)
+}
+
+#[test]
+fn exactly_one_conditional_change_wins_across_nodes() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(17));
+    let _up = Up::start(at, port, &[]);
+    let auth = key(at, "analyst");
+    let line = |n| {
+        format!(
+            "Jan 10 10:00:{:02} web sshd[{n}]: Failed password for root from 10.7.0.1 port 4 ssh2\n",
+            n / 2
+        )
+    };
+    std::fs::write(at.join("auth.log"), (0..100).map(line).collect::<String>()).unwrap();
+    succeed(at, &["send", "auth.log"]);
+    let get = |node, path: &str| ask(node, &format!("GET {path}"), &auth, &Value::Null);
+    let path = until("a finding", || {
+        let page = get(port, "/api/v1/findings")?.2;
+        let first = page.as_object()?.values().find_map(|list| list.get(0))?;
+        Some(format!("/api/v1/findings/{}", first["id"].as_str()?))
+    });
+    let tag = |node| Some(get(node, &path)?.1.split("etag: ").nth(1)?.lines().next()?.to_owned());
+    for round in 0..5 {
+        let tag = until("all nodes agree", || {
+            tag(port).filter(|first| (1..3).all(|n| tag(port + n).as_ref() == Some(first)))
+        });
+        let (request, headers) = (format!("PATCH {path}"), format!("{auth}\r\nIf-Match: {tag}"));
+        let assign = |node| {
+            let change = json!({ "assignee": format!("user-{round}-{node}") });
+            ask(node, &request, &headers, &change).unwrap().0
+        };
+        let mut statuses = std::thread::scope(|scope| {
+            [0, 1, 2].map(|n| scope.spawn(move || assign(port + n))).map(|it| it.join().unwrap())
+        });
+        statuses.sort_unstable();
+        assert_eq!(statuses, [200, 412, 412], "round {round}");
+    }
+}
+
+/// Writes `hook.json`, a playbook that posts to a secret path at a closed port of this machine.
+fn write_playbook(at: &Path, port: u16) {
+    let id = |kind| format!("{kind}--0b7f0c56-5a0c-4d0e-8c3d-1a2b3c4d5e6f");
+    let sample = succeed(at, &["playbook", "sample", "block-address"]);
+    let mut playbook: Value = serde_json::from_str(&sample).unwrap();
+    playbook["name"] = json!("hook");
+    playbook.as_object_mut().unwrap().remove("playbook_variables");
+    playbook["workflow_start"] = json!(id("start"));
+    playbook["workflow"] = json!({
+        id("start"): { "type": "start", "on_completion": id("action") },
+        id("action"): {
+            "type": "action",
+            "commands": [{ "type": "http-api", "command": "POST /services/SECRET HTTP/1.1" }],
+            "agent": id("http-api"),
+            "on_completion": id("end"),
+        },
+        id("end"): { "type": "end" },
+    });
+    let address = json!({ "url": [format!("http://127.0.0.1:{port}")] });
+    playbook["agent_definitions"] =
+        json!({ id("http-api"): { "type": "http-api", "name": "chat", "address": address } });
+    std::fs::write(at.join("hook.json"), playbook.to_string()).unwrap();
+}
+
+#[test]
+fn change_that_times_out_has_an_unknown_outcome() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (&folder.path().canonicalize().unwrap(), ports(18));
+    let _up = Up::start(at, port, &[]);
+    write_playbook(at, port);
+    let leader = until("a leader", || leader(at));
+    for name in ["eu-1", "us-1", "ap-1"].into_iter().filter(|name| *name != leader) {
+        kill(at, name);
+    }
+    let error = text(&run(at, &["playbook", "publish", "hook.json"]).stderr);
+    assert!(error.contains("outcome unknown") && !error.contains("refused:"), "{error}");
+}
+
+#[test]
+fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(19));
+    let _up = Up::start(at, port, &["--regions", "eu"]);
+    // The single node leaves the second reserved port unused.
+    write_playbook(at, port + 1);
+    let setup = succeed(at, &["respond", "setup", "--example"]);
+    std::fs::write(
+        at.join("response.toml"),
+        setup.replace("operators = []", "operators = [\"192.0.2.1\"]"),
+    )
+    .unwrap();
+    succeed(at, &["respond", "setup", "response.toml"]);
+    succeed(at, &["playbook", "publish", "hook.json"]);
+    succeed(at, &["playbook", "activate", "hook", "1"]);
+    let (responder, viewer) = (key(at, "responder"), key(at, "viewer"));
+    let start = |id: &str, approval: bool| {
+        let body = json!({ "id": id, "playbook": "hook", "approval": approval });
+        let response = || ask(port, "POST /api/v1/responses", &responder, &body);
+        until("an answer", || response().filter(|(status, ..)| *status != 429))
+    };
+    until("the playbook is active", || (start("run-0", true).0 < 300).then_some(()));
+    let shown =
+        ask(port, "GET /api/v1/responses/run-0", &viewer, &Value::Null).unwrap().2.to_string();
+    assert!(shown.contains("POST http://127.0.0.1") && !shown.contains("SECRET"), "{shown}");
+
+    for number in 1..192 {
+        assert!(start(&format!("run-{number}"), true).0 < 300);
+    }
+    let (status, _, refusal) = start("one-too-many", true);
+    assert!(status >= 400 && refusal.to_string().contains("respond list"), "{refusal}");
+    assert!(start("urgent", false).0 < 300);
+}
