@@ -220,7 +220,8 @@ fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
     };
     let family = Family::of(told.class);
     if threat.entity.is_crowd() {
-        return Key::Attack(family, threat.entity.crowd_target());
+        // A flood joins the named attackers of its target; an overflow finding has no one target.
+        return Key::Attack(family, threat.entity.crowd_target().and_then(|_| victim(threat)));
     }
     let guessed = matches!(threat.entity, Entity::User(_)) && family == Family::Credentials;
     if known.own.contains(&threat.entity) && !guessed {

@@ -52,7 +52,7 @@ impl Sink for Output {
 pub enum Reporting {
     /// Once for each threat, at the end of the run, whole.
     AtTheEnd,
-    /// When a threat is new, when it gets graver or matches another rule, and when its hour is over.
+    /// When a threat is new, gets more severe or matches another rule, and when its hour is over.
     AsTheyCome,
 }
 
