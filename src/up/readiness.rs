@@ -30,10 +30,16 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
             // Each node is asked directly: a removed one has an outdated list of members.
             let status = Cluster::of(Arc::clone(&fabric), vec![node.address.clone()]).first().await;
             match status {
-                Ok((_, status)) if is_ready(&status, nodes) => ready.push(status),
+                Ok((_, status)) if is_ready(&status, nodes) => ready.push((at, status)),
                 _ => waiting.push(at),
             }
         }
+        // A removed node may never have learned of its removal, and believe that it is ready.
+        let newest = ready.iter().map(|(_, status)| status).max_by_key(|status| status.applied);
+        let is_member = |name: &str| {
+            newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
+        };
+        waiting.extend(ready.iter().filter(|(_, s)| !is_member(&s.name)).map(|(at, _)| *at));
         if ready.len() != shown && !waiting.is_empty() && std::io::stderr().is_terminal() {
             shown = ready.len();
             eprintln!("{shown} of {} nodes are ready", nodes.len());
@@ -47,8 +53,7 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
                 working_since.get_or_insert_with(Instant::now).elapsed() > REMOVED_AFTER;
             for &at in &waiting {
                 let node = &mut nodes[at];
-                let is_member = ready.iter().any(|status| is_member(status, &node.name));
-                if is_settled && node.has_state && !is_member {
+                if is_settled && node.has_state && !is_member(&node.name) {
                     stop_removed(node, &mut children[at]).await?;
                 } else if is_late {
                     let reason = last_line(&log_path(directory, node));
@@ -61,10 +66,6 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
         }
         tokio::time::sleep(Duration::from_millis(100)).await;
     }
-}
-
-fn is_member(status: &NodeStatus, name: &str) -> bool {
-    status.members.values().any(|member| member.name == name)
 }
 
 /// Returns whether a node has a quorum and sees every running new node admitted, with its vote.
