@@ -109,13 +109,14 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         }
         // One for all of the time: a signal that comes between two would be lost.
         let mut stop = Box::pin(crate::detect::stop_signal());
+        let folder = &arguments.folder;
         let told = tokio::select! {
-            ready = readiness::wait(&arguments.folder, &mut nodes, &mut children) => ready.map(Some),
+            ready = readiness::wait(folder, &mut nodes, &mut children) => ready.map(Some),
             ended = &mut stop => ended.map(|()| None).map_err(Into::into),
         };
         let stopped = match told {
             Ok(Some(())) => {
-                print_status(&arguments.folder).await;
+                print_status(folder).await;
                 next(arguments);
                 if !arguments.no_api
                     && let Err(error) = sign_in(arguments, &nodes).await
@@ -123,7 +124,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
                     eprintln!("watchfire: nobody is invited to the API: {}", crate::told(&error));
                 }
                 tokio::select! {
-                    stopped = watch(&arguments.folder, &nodes, &mut children, stop) => stopped,
+                    stopped = watch(folder, &nodes, &mut children, stop) => stopped,
                     never = feed(arguments) => match never {},
                 }
             }

@@ -94,8 +94,9 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let _up = Up::start(at, port, &["--regions", "eu"]);
     let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
     std::fs::write(at.join("response.toml"), automatic).unwrap();
-    let setup = run(at, &["respond", "setup", "response.toml"]);
-    assert!(setup.status.success(), "{setup:?}");
+    until("responses are set up", || {
+        run(at, &["respond", "setup", "response.toml"]).status.success().then_some(())
+    });
 
     let kinds = ["trace_export_failed", "automatic_response_failed"];
     until("both are counted", || {

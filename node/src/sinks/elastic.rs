@@ -126,7 +126,8 @@ mod tests {
     #[test]
     fn what_is_there_already_was_sent_before_and_what_is_wrong_holds_up_nothing() {
         let told = |statuses: &[u16]| {
-            let item = |status: &u16| json!({ "create": { "status": status, "error": { "type": DOCUMENT_ERRORS[0] } } });
+            let error = json!({ "type": DOCUMENT_ERRORS[0] });
+            let item = |status: &u16| json!({ "create": { "status": status, "error": error } });
             let items: Vec<Value> = statuses.iter().map(item).collect();
             let body = json!({ "errors": true, "items": items }).to_string().into();
             each(&Answer { status: 200, retry_after: None, body }, statuses.len())

@@ -94,7 +94,8 @@ mod tests {
             json!({ "kind": "teams", "url": "https://a.example/run?sig=Zm9vYmFy%2Fc2VjcmV0" });
         let text = clean(teams, "a.example: bad sig Zm9vYmFy");
         assert_eq!(text, "a.example: bad sig [redacted]");
-        let elastic = json!({ "kind": "elastic", "url": "https://a.example", "index": "i", "key": "ann:pass" });
+        let url = "https://a.example";
+        let elastic = json!({ "kind": "elastic", "url": url, "index": "i", "key": "ann:pass" });
         assert_eq!(clean(elastic, "ann used pass"), "ann used [redacted]");
     }
 
