@@ -27,7 +27,7 @@ Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Cluster {
-    /// Show the health of each member: serving, durable, role, log position, release, and what will hurt it
+    /// Show the health of each member: serving, durable, role, log position, release and warnings
     Status(Common),
     /// List the members of the cluster
     Members(Common),

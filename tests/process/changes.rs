@@ -20,7 +20,7 @@ fn exactly_one_conditional_change_wins_across_nodes() {
     let auth = key(at, "analyst");
     let line = |n| {
         format!(
-            "Jan 10 10:00:{:02} web sshd[{n}]: Failed password for root from 10.7.0.1 port 4 ssh2\n",
+            "Jan 10 10:00:{:02} a sshd[{n}]: Failed password for root from 10.7.0.1 port 4 ssh2\n",
             n / 2
         )
     };

@@ -123,7 +123,7 @@ impl Inner {
             let request = self.request(Command::RaiseLevel(level));
             let reply = self.consensus.propose(request, AGREE_TIME).await?;
             if !self.is_forgotten(&reply) {
-                tracing::info!(target: "audit", %level, "all members support a higher feature level");
+                tracing::info!(target: "audit", %level, "members support a higher feature level");
             }
         }
         Ok(())

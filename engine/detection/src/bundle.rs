@@ -53,7 +53,8 @@ pub enum Error {
     },
     /// No detector of this build reads the artifact.
     #[error(
-        "class {class}: this build has no detector {detector} of format {format}; another release wrote the bundle"
+        "class {class}: this build has no detector {detector} of format {format}; another release \
+         wrote the bundle"
     )]
     Unknown {
         /// Which class.

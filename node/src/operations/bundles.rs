@@ -174,8 +174,8 @@ impl Cluster {
         Err(Error::NoAnswer(why))
     }
 
-    /// Sends a change as [`Self::hand`] does. Once an answer is lost, any later failure is an unknown
-    /// outcome: the next node may refuse the change because the first one applied it.
+    /// Sends a change as [`Self::hand`] does. Once an answer is lost, any later failure is an
+    /// unknown outcome: the next node may refuse the change because the first one applied it.
     pub(super) async fn submit<'a, T>(
         &'a self,
         change: impl Fn(String) -> BoxFuture<'a, Result<T, asking::Error>>,

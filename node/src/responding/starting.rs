@@ -63,9 +63,9 @@ impl Responses {
         match self.needs.view.read(count).flatten() {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
                 Err(format!(
-                    "{unfinished} runs are unfinished, and the remaining room is reserved for runs that \
-                 a person starts without approval. Answer or stop some; `watchfire respond list` \
-                 shows them"
+                    "{unfinished} runs are unfinished, and the remaining room is reserved for more \
+                     urgent ones, such as runs that a person starts without approval. Answer or \
+                     stop some; `watchfire respond list` shows them"
                 ))
             }
             _ => Ok(()),
