@@ -1,6 +1,7 @@
 //! Collects the losses, warnings and metrics of a node's subsystems for `cluster status` and
 //! `/metrics`.
 
+pub(crate) mod control_log;
 mod metrics;
 
 pub use actors::losses::{Loss, Losses};

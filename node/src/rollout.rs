@@ -29,6 +29,7 @@ pub use documents::Given;
 
 use crate::host::documents::is_private;
 use crate::monitor::Reporter;
+use crate::monitor::control_log::Usage;
 use crate::responding::{self, Responses};
 use crate::retraining::Retraining;
 use crate::sinks::Sinks;
@@ -137,7 +138,20 @@ impl Reporter for Rollout {
                 ));
             }
         }
+        all.extend(core.usage().iter().flat_map(Usage::warnings));
         all
+    }
+
+    fn metrics(&self, out: &mut crate::monitor::Metrics) {
+        if let Some(usage) = self.core.get().and_then(Core::usage) {
+            usage.metrics(out);
+        }
+    }
+}
+
+impl Core {
+    fn usage(&self) -> Option<Usage> {
+        self.needs.view.read(|log| Usage::new(log, self.needs.clock.wall()))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::api::{ask, kill};
 use crate::cluster::{Up, leader, ports, run, text, until};
-use crate::limits::key;
+use crate::limits::{key, metrics, value, warnings};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -120,5 +120,9 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     }
     let (status, _, refusal) = start("one-too-many", true);
     assert!(status >= 400 && refusal.to_string().contains("respond list"), "{refusal}");
+    let exported = metrics(port, &viewer);
+    assert_eq!(value(&exported, "watchfire_runs_unfinished"), Some(192.0));
+    assert_eq!(value(&exported, "watchfire_api_keys"), Some(2.0));
+    assert!(warnings(at).contains("192 of at most 256 playbook runs are unfinished"));
     assert!(start("urgent", false).0 < 300);
 }

@@ -6,6 +6,7 @@ use super::kept::{About, Error, Kept};
 use super::known::Active;
 use super::message::Begin;
 use crate::host::web::secret;
+use crate::monitor::control_log::CROWDED_RUNS;
 use crate::rollout::asking::unknown_outcome;
 use cluster::replication::Record;
 use regions::control_log::ControlLog;
@@ -28,7 +29,7 @@ pub const NOT_SET_UP: &str = "nothing may respond yet: `watchfire respond setup 
 /// day, so each more urgent kind has room that the others cannot take.
 const fn max_unfinished(is_automatic: bool, awaits_person: bool) -> usize {
     match (is_automatic, awaits_person) {
-        (true, true) => RUNS / 2,
+        (true, true) => CROWDED_RUNS,
         (false, true) => RUNS * 3 / 4,
         (true, false) => RUNS * 7 / 8,
         // The control log enforces its own limit.

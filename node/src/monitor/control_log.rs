@@ -1,0 +1,55 @@
+//! Warnings and metrics for the limits of the control log that block new work when reached.
+
+use super::Metrics;
+use regions::control_log::ControlLog;
+use regions::control_log::access::Kind;
+use regions::control_log::limits::{KEY_PASSES, RUNS};
+use threat::Timestamp;
+
+/// With this many unfinished runs, automatic runs that need approval no longer start.
+pub const CROWDED_RUNS: usize = RUNS / 2;
+
+/// With this many API keys, there is still time to revoke some before creating one fails.
+const CROWDED_KEYS: usize = KEY_PASSES * 9 / 10;
+
+/// How much of the control log's limited room is in use.
+pub struct Usage {
+    unfinished_runs: usize,
+    keys: usize,
+    level: u32,
+}
+
+impl Usage {
+    /// Counts what is in use at `now`.
+    pub fn new(log: &ControlLog, now: Timestamp) -> Self {
+        let passes = log.access().passes().values();
+        Self {
+            unfinished_runs: log.runs().all().values().filter(|run| run.ended.is_none()).count(),
+            keys: passes.filter(|pass| pass.kind == Kind::Key && now < pass.until).count(),
+            level: log.level().0,
+        }
+    }
+
+    /// Returns a warning for each limit that is close.
+    pub fn warnings(&self) -> Vec<String> {
+        let Self { unfinished_runs: runs, keys, .. } = *self;
+        let runs = (runs >= CROWDED_RUNS).then(|| {
+            format!(
+                "{runs} of at most {RUNS} playbook runs are unfinished, so automatic runs that \
+                 need approval do not start; answer or stop some (`watchfire respond list`)"
+            )
+        });
+        let keys = (keys >= CROWDED_KEYS)
+            .then(|| format!("{keys} of at most {KEY_PASSES} API keys exist; revoke unused ones"));
+        runs.into_iter().chain(keys).collect()
+    }
+
+    /// Writes the gauges.
+    pub fn metrics(&self, out: &mut Metrics) {
+        let runs = self.unfinished_runs as f64;
+        out.one(("runs_unfinished", "gauge", "Playbook runs that have not ended."), runs);
+        out.one(("api_keys", "gauge", "API keys that have not expired."), self.keys as f64);
+        let help = "The feature level that all members are known to support.";
+        out.one(("cluster_feature_level", "gauge", help), f64::from(self.level));
+    }
+}
