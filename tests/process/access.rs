@@ -1,12 +1,16 @@
 //! What roles and sessions may do.
 
-use crate::api::{API, admin, ask};
+use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
 use crate::limits::key;
 use serde_json::{Value, json};
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::path::Path;
+
+fn wait_for_api(port: u16) {
+    until("the API listens", || ask(port, "GET /api/v1/me", "X: 1", &Value::Null));
+}
 
 /// Posts a body of any type and returns the status.
 fn post(port: u16, path: &str, auth: &str, kind: &str, body: &str) -> u16 {
@@ -25,6 +29,7 @@ fn shipper_key_can_only_send_logs() {
     let folder = tempfile::tempdir().unwrap();
     let (at, port) = (folder.path(), ports(11));
     let _up = Up::start(at, port, &[]);
+    wait_for_api(port);
     let auth = key(at, "shipper");
     let line =
         "Jan 10 10:00:00 web sshd[7]: Accepted publickey for bob from 10.7.0.1 port 4 ssh2\n";
@@ -65,8 +70,7 @@ fn password_change_needs_the_current_password_or_a_fresh_link() {
     let folder = tempfile::tempdir().unwrap();
     let (at, port) = (folder.path(), ports(16));
     let _up = Up::start(at, port, &["--regions", "eu"]);
-    // The API listens once the first link works.
-    admin(at, port);
+    wait_for_api(port);
     let set = |session: &str, body| ask(port, "PUT /api/v1/me/password", session, &body).unwrap().0;
     let (first, second) = ("the first password", "the second password");
     assert_eq!(set(&sign_in_by_link(at, port), json!({ "password": first })), 204);
