@@ -6,6 +6,8 @@
 //! replacement characters and the event carries `invalid_utf8`. Framing on a wire (RFC 6587) is
 //! the source's work.
 
+mod zone;
+
 use super::{Reading, auditd};
 use crate::auth_message::{self, Told};
 use crate::commands;
@@ -86,6 +88,10 @@ fn read_text(text: &str, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     let mut line = split(text, reading.options)?;
     if line.without_clock {
         line.time = Some(reading.around.time.ok_or(Error::NoTime)?);
+    } else if let (Some(assumed), Some(envelope)) = (line.time, reading.around.time)
+        && !zone::agrees(assumed, envelope)
+    {
+        line.time = time_by_envelope(text, envelope, reading.options).or(line.time);
     }
     let inner = line.message.trim_start();
     let may_be_record = inner.starts_with(['{', '@', '<']) || inner.contains('\t');
@@ -105,6 +111,26 @@ fn read_text(text: &str, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
         }
     }
     event(line, text, reading)
+}
+
+/// Returns the time of a line that names no zone, if its envelope reveals the zone and the year.
+fn time_by_envelope(text: &str, envelope: Timestamp, options: &Options) -> Option<Timestamp> {
+    const HOUR: i32 = 3_600;
+    let latest = envelope.plus_secs(f64::from(24 * HOUR));
+    let year = jiff::Timestamp::from_microsecond(latest.micros()).ok()?;
+    let reference_year = jiff::tz::Offset::UTC.to_datetime(year).year();
+    let read_in = |utc_offset_seconds| {
+        let not_after = Some(latest);
+        split(text, &Options { reference_year, not_after, utc_offset_seconds, ..*options })
+            .ok()?
+            .time
+    };
+    let clock = read_in(0)?;
+    // A line that names its zone has the same time whichever zone is assumed.
+    if read_in(HOUR)? == clock {
+        return None;
+    }
+    zone::align(clock, clock.plus_secs(-f64::from(options.utc_offset_seconds)), envelope)
 }
 
 /// The event of a line.

@@ -306,3 +306,35 @@ fn logons_at_the_machine_itself_are_of_that_machine() {
     assert_eq!(entity("ana", "CORP", "127.0.0.1"), "ana");
     assert_eq!(entity("ana", "CORP", "192.0.2.6"), "192.0.2.6");
 }
+
+/// Returns the time of the sshd line, whose clock shows 09:00:00, in an envelope with this time.
+fn time_in_envelope(line: &str, envelope: &str) -> String {
+    let (events, _) = read(&json!({"@timestamp": envelope, "message": line}).to_string());
+    jiff::Timestamp::from_microsecond(events[0].time.micros()).unwrap().to_string()
+}
+
+#[test]
+fn envelope_supplies_the_zone_and_year_of_a_local_time() {
+    for (envelope, expected) in [
+        ("2026-12-14T14:00:00Z", "2026-12-14T14:00:00Z"),
+        ("2026-12-14T14:00:09Z", "2026-12-14T14:00:00Z"),
+        ("2026-12-14T03:31:10Z", "2026-12-14T03:30:00Z"),
+        ("2026-12-13T20:00:01Z", "2026-12-13T20:00:00Z"),
+        ("2019-12-14T09:00:00Z", "2019-12-14T09:00:00Z"),
+    ] {
+        assert_eq!(time_in_envelope(SSHD, envelope), expected);
+    }
+}
+
+#[test]
+fn read_time_of_an_old_line_does_not_replace_its_time() {
+    for envelope in ["2026-12-14T09:20:00Z", "2026-12-14T14:01:00Z", "2026-12-20T09:00:00Z"] {
+        assert_eq!(time_in_envelope(SSHD, envelope), "2026-12-14T09:00:00Z");
+    }
+}
+
+#[test]
+fn explicit_zone_of_a_line_wins_over_its_envelope() {
+    let line = SSHD.replace("Dec 14 09:00:00", "2026-12-14T09:00:00Z");
+    assert_eq!(time_in_envelope(&line, "2026-12-14T14:00:00Z"), "2026-12-14T09:00:00Z");
+}
