@@ -6,11 +6,13 @@
 use crate::error::Error;
 use crate::formats::auditd::Call;
 use crate::formats::syslog::Last;
+use crate::formats::zeek_tsv::Layouts;
 use crate::formats::{Format, Headers, Reading, csv};
 use crate::frame::{Frame, Framer};
 use crate::quarantine::Quarantine;
 use crate::reading::{content, read};
 use crate::record::Parsed;
+use crate::sender::SenderHeaders;
 use crate::table::DateOrder;
 use crate::weight::weight;
 use crate::wrapper::Around;
@@ -118,6 +120,10 @@ pub struct Decoder {
     framer: Framer,
     format: Option<Format>,
     headers: Headers,
+    /// Present in a decoder [for a sender](Self::for_sender).
+    layouts: Option<Layouts>,
+    /// Present after [`Self::list_rejections`].
+    rejections: Option<Vec<(u64, Error)>>,
     /// Not in a checkpoint: after one, `last message repeated 5 times` is about nothing.
     last: Option<Last>,
     /// Not in a checkpoint either.
@@ -160,6 +166,8 @@ impl Decoder {
             framer: Framer::new(checkpoint.offset, checkpoint.line, options.max_record_bytes),
             format: options.format.or(checkpoint.format),
             headers: checkpoint.headers.clone(),
+            layouts: None,
+            rejections: None,
             last: None,
             call: None,
             counts: checkpoint.counts,
@@ -172,6 +180,30 @@ impl Decoder {
             checkpoint: checkpoint.clone(),
             options,
         }
+    }
+
+    /// Creates a decoder for one request of a sender. The request may continue several files, whose
+    /// `headers` arrived in earlier requests.
+    pub fn for_sender(options: Options, headers: SenderHeaders) -> Self {
+        let decoder = Self::new(SourceId::default(), options);
+        Self { headers: headers.current, layouts: Some(headers.zeek), ..decoder }
+    }
+
+    /// Returns the headers for the sender's next request.
+    pub fn sender_headers(&self) -> SenderHeaders {
+        let zeek = self.layouts.clone().unwrap_or_default();
+        SenderHeaders { current: self.headers.clone(), zeek }
+    }
+
+    /// Lists every rejected record from now on, whereas the quarantine holds only the first ones.
+    /// Call [`Self::take_rejections`] after each chunk to bound the list.
+    pub fn list_rejections(&mut self) {
+        self.rejections.get_or_insert_default();
+    }
+
+    /// Returns the line and the error of each record that was rejected since the last call.
+    pub fn take_rejections(&mut self) -> Vec<(u64, Error)> {
+        self.rejections.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
     /// How to read dates without a year from the next record on, as in [`Options`].
@@ -311,6 +343,7 @@ impl Decoder {
                 let record = content(&self.framer.bytes()[*start..*end], position);
                 let mut reading = Reading {
                     headers: &mut self.headers,
+                    layouts: self.layouts.as_mut(),
                     last: &mut self.last,
                     call: &mut self.call,
                     options: &self.options,
@@ -343,6 +376,9 @@ impl Decoder {
             Err(reason) => {
                 self.counts.quarantined += 1;
                 self.quarantine.add(position, &reason, record);
+                if let Some(rejections) = &mut self.rejections {
+                    rejections.push((position.line, reason));
+                }
             }
         }
     }

@@ -56,6 +56,8 @@ pub(crate) struct Headers {
 /// What reading a record may look at and change.
 pub(crate) struct Reading<'r> {
     pub(crate) headers: &'r mut Headers,
+    /// All Zeek headers of the sender, if the source mixes the lines of several files.
+    pub(crate) layouts: Option<&'r mut zeek_tsv::Layouts>,
     /// The last logon of syslog, which `last message repeated 5 times` is about.
     pub(crate) last: &'r mut Option<syslog::Last>,
     /// The last system call that syslog told of, whose other records may follow.
@@ -132,7 +134,10 @@ impl Format {
     /// Reads one record.
     pub(crate) fn read(self, record: &[u8], reading: &mut Reading<'_>) -> Result<Parsed, Error> {
         match self {
-            Self::ZeekTsv => zeek_tsv::read(record, &mut reading.headers.zeek),
+            Self::ZeekTsv => match &mut reading.layouts {
+                Some(layouts) => layouts.read(record, &mut reading.headers.zeek),
+                None => zeek_tsv::read(record, &mut reading.headers.zeek),
+            },
             Self::Csv => csv::read(record, &mut reading.headers.csv, reading.options),
             Self::Syslog => syslog::read(record, reading),
             Self::Auditd if !record.starts_with(b"{") => auditd::read(record, reading),

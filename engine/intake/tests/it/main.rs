@@ -11,6 +11,7 @@
 mod golden;
 mod laws;
 mod real_data;
+mod senders;
 mod tables;
 mod times;
 mod wrappers;
