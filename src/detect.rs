@@ -13,6 +13,7 @@ use node::host::Datagrams;
 use node::host::paths::state_dir;
 use node::operations::Findings;
 use node::report::model::SourceReport;
+use node::report::words;
 use node::report::{RunReport, page};
 use node::run::{Progress, Request};
 use node::summary;
@@ -306,6 +307,13 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
     } else {
         std::io::stdout().write_all(text.as_bytes())?;
     }
+    if arguments.json {
+        // The text summary has this warning itself.
+        for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
+            let warning = words::passed_over(&source.unrecognised, source.counts.events);
+            eprintln!("watchfire: {}: {warning}", words::visible(&source.name));
+        }
+    }
     unwritten?;
     let worst = report.incidents.iter().map(|i| i.severity).max();
     if arguments.fail_on.is_some_and(|limit| worst.is_some_and(|w| w >= limit)) {
@@ -318,7 +326,8 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
         return Ok(ExitCode::from(exit::FAILED));
     }
     let follow = arguments.follow || !arguments.listen.is_empty();
-    if !follow && !interrupted && !report.sources.iter().any(SourceReport::is_understood) {
+    let is_analyzed = worst.is_some() || report.sources.iter().any(SourceReport::is_understood);
+    if !follow && !interrupted && !is_analyzed {
         eprintln!("watchfire: nothing was judged: see the sources above");
         return Ok(ExitCode::from(exit::FAILED));
     }

@@ -22,7 +22,7 @@ use learning::sample::FIRST_BUNDLE_ROWS;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use threat::{Counted, EventClass, Example, HourCounts, Incident, Threat, ThreatId, Timestamp};
+use threat::{Counted, Example, HourCounts, Incident, Threat, ThreatId, Timestamp};
 
 /// Entities that a report lists.
 const ENTITIES: usize = 20;
@@ -70,7 +70,7 @@ pub fn report(story: Story<'_>) -> RunReport {
         finished,
         elapsed_secs: seconds,
         command: request.command.clone(),
-        sources: done.into_iter().map(|done| source(done, request, bundle.as_deref())).collect(),
+        sources: done.into_iter().map(|done| source(done, request)).collect(),
         state: match &bundle {
             Some(_) => RunState::Ready,
             None => RunState::Learning { rows: found.learnt_rows.min(needed), needed },
@@ -140,9 +140,8 @@ fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
     outlooks
 }
 
-fn source(done: Done, request: &Request, bundle: Option<&Bundle>) -> SourceReport {
-    let modelled = bundle.is_some_and(|b| b.classes.contains_key(&EventClass::Generic));
-    let unrecognised = if modelled { Vec::new() } else { done.kinds.unknown_to(&request.rules) };
+fn source(done: Done, request: &Request) -> SourceReport {
+    let unrecognised = done.kinds.unknown_to(&request.rules);
     let example = |(line, reason, excerpt)| QuarantineExample { line, reason, excerpt };
     SourceReport {
         name: done.name,

@@ -48,6 +48,13 @@ impl SourceReport {
         self.unrecognised.iter().map(|(_, count)| count).sum()
     }
 
+    /// Returns whether the records that were not analyzed deserve a warning. A minority of records
+    /// from housekeeping programs does not.
+    pub fn has_unanalyzed(&self) -> bool {
+        let is_notable = |(name, _): &(String, u64)| !crate::recognition::is_routine(name);
+        2 * self.passed_over() > self.counts.events || self.unrecognised.iter().any(is_notable)
+    }
+
     /// Whether something of it was judged, or it is empty but for headers.
     pub fn is_understood(&self) -> bool {
         let IntakeCounts { events, quarantined, .. } = self.counts;
@@ -353,10 +360,14 @@ impl RunReport {
             return "No events were read, so nothing was judged".to_owned();
         }
         if self.incidents.is_empty() {
-            return match self.state {
-                RunState::Ready => format!("Nothing suspicious in {events}"),
-                RunState::Learning { .. } => {
+            let partial = self.sources.iter().filter(|source| source.has_unanalyzed());
+            return match (partial.map(SourceReport::passed_over).sum(), self.state) {
+                (0, RunState::Ready) => format!("Nothing suspicious in {events}"),
+                (0, RunState::Learning { .. }) => {
                     format!("No rule matched in {events}; the models are still learning")
+                }
+                (n, _) => {
+                    format!("No incident found; {} of {events} could not be analyzed", number(n))
                 }
             };
         }

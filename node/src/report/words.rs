@@ -175,7 +175,7 @@ pub const fn severity_key(s: Severity) -> &'static str {
 }
 
 /// Kinds of records that are named.
-const KINDS_NAMED: usize = 3;
+const KINDS_NAMED: usize = 8;
 
 /// How many records no rule and no model applies to, with their kinds.
 pub fn passed_over(unrecognised: &[(String, u64)], events: u64) -> String {
@@ -186,9 +186,13 @@ pub fn passed_over(unrecognised: &[(String, u64)], events: u64) -> String {
         .take(KINDS_NAMED)
         .map(|(kind, count)| format!("{} ({})", visible(kind), number(*count)))
         .collect();
+    let more = match unrecognised.len().saturating_sub(KINDS_NAMED) {
+        0 => String::new(),
+        count => format!(" ({count} more in the JSON output)"),
+    };
     format!(
-        "{n} of {all} were not recognised as logons, flows or alerts, and no rule applies to them: \
-         {}",
+        "{n} of {all} were not recognised as logons, flows or alerts, and no rule is specific to \
+         them: {}{more}",
         list(&kinds)
     )
 }

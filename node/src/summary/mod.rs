@@ -108,10 +108,9 @@ fn state(page: &mut Page, r: &RunReport) {
 /// Logs without much that rules or models apply to, which are named one by one.
 const PASSED_OVER_SHOWN: usize = 3;
 
-/// Every log has records that do not concern security; a log with mostly such records is reported.
+/// Reports the records that were not analyzed, by source and program.
 fn passed_over(page: &mut Page, r: &RunReport) {
-    let mostly = |s: &&SourceReport| 2 * s.passed_over() > s.counts.events;
-    let sources: Vec<&SourceReport> = r.sources.iter().filter(mostly).collect();
+    let sources: Vec<&SourceReport> = r.sources.iter().filter(|s| s.has_unanalyzed()).collect();
     if sources.len() <= PASSED_OVER_SHOWN {
         for s in sources {
             let told = words::passed_over(&s.unrecognised, s.counts.events);
