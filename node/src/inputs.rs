@@ -5,10 +5,12 @@
 
 mod beginning;
 mod error;
+mod resume;
 mod sorting;
 
 pub use beginning::beginning;
 pub use error::{Error, reason};
+pub use resume::follow_position;
 
 use crate::host::clock::date;
 use crate::host::follow::POLL_INTERVAL;
@@ -78,6 +80,8 @@ pub struct Input {
     /// Puts its records in order of time, unless they are judged as they come.
     pub sorting: Option<Sorting>,
     segment: Option<Arc<Segment>>,
+    /// The file of a finite run, opened early so that a rotation cannot replace it.
+    file: Option<Segment>,
     /// Counts of the segments before this one.
     earlier: IntakeCounts,
     /// The next batch, decoded ahead.
@@ -111,11 +115,11 @@ impl Input {
         let source = ByteSource::open(place)?;
         let input = Self::new(id, place.to_string(), options, Reader::Once(source));
         // What comes through a pipe may go on for long, and is judged as it comes.
-        let sorting = match place {
-            Place::File(path) => Some(Sorting::new(Some(path.clone()))),
-            Place::Stdin => None,
+        let (sorting, file) = match place {
+            Place::File(path) => (Some(Sorting::new(Some(path.clone()))), Segment::open(path)),
+            Place::Stdin => (None, None),
         };
-        Ok(Self { sorting, ..input })
+        Ok(Self { sorting, file, ..input })
     }
 
     /// Reads a stream to its end, and has its records judged as they come: it may last for long.
@@ -179,6 +183,7 @@ impl Input {
             decoder: Decoder::new(id, options.clone()),
             sorting: None,
             segment: None,
+            file: None,
             earlier: IntakeCounts::default(),
             ready: None,
             rests_until: Duration::ZERO,

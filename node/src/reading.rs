@@ -86,6 +86,8 @@ pub struct Done {
     pub quality_compared: BTreeMap<EventClass, u64>,
     /// What its records without a typed body are.
     pub kinds: Kinds,
+    /// The checkpoint from which `--follow` continues a file that was read whole.
+    pub end: Option<(String, Vec<u8>)>,
 }
 
 /// Opens an input when its turn comes.
@@ -331,6 +333,7 @@ fn summary(input: &Input, late: u64) -> Done {
         quality_turned_away: input.quality.turned_away(),
         quality_compared: input.quality.compared(),
         kinds: input.kinds.clone(),
+        end: input.end_checkpoint(),
         problems,
         quarantined: decoder
             .quarantine()

@@ -4,10 +4,10 @@ use crate::assembly::{self, Node, Parts};
 use crate::dealer::Dealer;
 use crate::host::output::{Output, checkpoint_name};
 use crate::host::{Datagrams, Place, SystemClock};
-use crate::inputs::{Input, beginning};
+use crate::inputs::{Input, beginning, follow_position};
 use crate::learn;
 use crate::reading::{self, Done, MERGED_INPUTS, Open, Reading};
-use crate::recorder::{self, Bundles, SOURCE_CHECKPOINT, Shared, StoreRecorder};
+use crate::recorder::{self, Bundles, NEWEST_CHECKPOINT, Shared, StoreRecorder};
 use crate::report::model::RunReport;
 use crate::reporting::{self, Story};
 use actors::detection::current::Fixed;
@@ -26,7 +26,7 @@ use std::io::Read;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
-use store::Store;
+use store::{Commit, Store};
 use threat::limits::{JOINED_BATCHES, SHARD_CREDITS};
 use threat::{Label, SourceId, Text, Threat};
 use tokio::sync::{oneshot, watch};
@@ -183,10 +183,7 @@ pub async fn run(
     let recorder = Shared(Arc::new(recorder_of(&request, store.clone(), started)?));
     let keeper = Arc::new(Bundles(store.clone()));
     let (models, labels) = models_of(&mut request, &keeper).await?;
-    let known = match &store {
-        Some(store) if request.follow => recorder::known_threats(store, &request.losses)?,
-        _ => Vec::new(),
-    };
+    let known = resumed_findings(&request, store.as_deref())?;
     recorder.0.resume(&known);
     let node =
         assembly::start(parts(&request, &recorder, (&models, keeper, labels), known, &clock))
@@ -206,7 +203,6 @@ pub async fn run(
     let mut inputs = Reading::new(inputs, dealer, Arc::clone(&clock), reading.clone());
     let (found, node) = deal_all(&mut inputs, node, stop).await?;
     node.stop().await;
-    request.losses.raise_to(Loss::FindingEvidenceEvicted, store.map_or(0, |store| store.evicted()));
     let mut done: Vec<Done> = request
         .problems
         .iter()
@@ -217,6 +213,11 @@ pub async fn run(
         })
         .collect();
     done.extend(inputs.into_done());
+    if let Some(store) = store {
+        request.losses.raise_to(Loss::FindingEvidenceEvicted, store.evicted());
+        let checkpoints = done.iter_mut().filter_map(|input| input.end.take()).collect();
+        store.commit(&Commit { checkpoints, durable: true, ..Commit::default() })?;
+    }
     Ok(reporting::report(Story {
         request: &request,
         started,
@@ -228,6 +229,19 @@ pub async fn run(
         bundle: models.current(),
         held_back: reading.read().0.held_back,
     }))
+}
+
+/// Returns the stored findings that a follower adds to. If it has no position to continue from, it
+/// reads their events again and rebuilds them instead.
+fn resumed_findings(request: &Request, store: Option<&Store>) -> Result<Vec<Threat>, Error> {
+    let Some(store) = store.filter(|_| request.follow) else { return Ok(Vec::new()) };
+    let mut continues = store.view()?.checkpoint(NEWEST_CHECKPOINT)?.is_some();
+    for (place, _) in &request.places {
+        if let Place::File(path) = place {
+            continues = continues || follow_position(store, path)?.is_some();
+        }
+    }
+    Ok(if continues { recorder::known_threats(store, &request.losses)? } else { Vec::new() })
 }
 
 /// The bundle to begin with, put into the request, and the labels that later ones are taught, too.
@@ -375,10 +389,8 @@ fn openers(request: &mut Request, store: Option<&Store>) -> Result<Vec<Open>, Er
         let place = &request.places[number].0;
         let (id, options) = (SourceId(number as u32), request.options.clone());
         let place = place.clone();
-        let stored = match (store, request.follow) {
-            (Some(store), true) => {
-                store.view()?.checkpoint(&format!("{SOURCE_CHECKPOINT}{place}"))?
-            }
+        let stored = match (store, &place) {
+            (Some(store), Place::File(path)) if request.follow => follow_position(store, path)?,
             _ => None,
         };
         let follow = request.follow;

@@ -56,5 +56,6 @@ mod storage_faults;
 mod streams;
 mod takeovers;
 mod traces;
+mod unanalyzed;
 mod up;
 mod upgrades;

@@ -1,9 +1,9 @@
 //! One of the files that a followed log is made of, and a position in it that survives rotation.
 
-use super::siblings::{FileId, Mark, Sibling, TAIL_BYTES, by_id, modified};
+use super::siblings::{FileId, HEAD_BYTES, Mark, Sibling, TAIL_BYTES, by_id, modified};
 use serde::{Deserialize, Serialize};
 use std::fs::File;
-use std::io;
+use std::io::{self, Read as _};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -34,6 +34,12 @@ pub struct FollowCheckpoint {
 }
 
 impl FollowCheckpoint {
+    /// Returns whether the file at `path` still has the bytes before this position.
+    pub fn is_in(&self, path: &Path) -> bool {
+        let file = Sibling::at(path).ok().flatten();
+        file.is_some_and(|file| file.holds(self.head, self.tail, self.offset))
+    }
+
     /// For storing.
     pub fn to_bytes(&self) -> Result<Vec<u8>, codec::Error> {
         codec::encode(CHECKPOINT_VERSION, self)
@@ -60,6 +66,15 @@ pub struct Segment {
 }
 
 impl Segment {
+    /// Opens a regular file as the first segment of its log.
+    pub fn open(path: &Path) -> Option<Self> {
+        let Sibling { id, modified, .. } = Sibling::at(path).ok()??;
+        let (file, mut head) = (File::open(path).ok()?, Vec::new());
+        (&file).take(HEAD_BYTES as u64).read_to_end(&mut head).ok()?;
+        let (path, head) = (path.display().to_string(), Mutex::new(head));
+        Some(Self { path, number: 0, id, modified, file: Some(file), head })
+    }
+
     /// Counts the files that the log was made of since following began, across restarts.
     pub const fn number(&self) -> u64 {
         self.number

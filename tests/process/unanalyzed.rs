@@ -1,0 +1,90 @@
+//! `detect` reports the records that it could not analyze, and counts the others once.
+
+use crate::cluster::{run, text, until};
+use crate::command::{signal, watchfire};
+use serde_json::Value;
+use std::io::Write as _;
+use std::path::Path;
+use std::process::Stdio;
+use std::time::Duration;
+
+fn logons(address: &str, count: u32) -> String {
+    let line = |n: u32| {
+        let time = format!("2026-01-05T10:{:02}:{:02}Z", n / 60, n % 60);
+        format!("{time} gate1 sshd[7]: Failed password for root from {address} port 40001 ssh2\n")
+    };
+    (0..count).map(line).collect()
+}
+
+const UNSUPPORTED: &str = "\
+Jan  5 10:00:00 fw1 filterlog[12]: 5,,,1000000103,em0,match,block,in,4,0x0,,64,0,0,DF,6,tcp
+Jan  5 10:00:01 mx1 postfix/qmgr[9]: 4F9D195432C: removed
+Jan  5 10:00:02 mx1 dovecot: imap(ana): Logged out in=80 out=900
+";
+
+#[test]
+fn syslog_of_unsupported_programs_is_not_reported_as_clean() {
+    let directory = tempfile::tempdir().unwrap();
+    let at = directory.path();
+    std::fs::write(at.join("only.log"), UNSUPPORTED).unwrap();
+    let output = run(at, &["detect", "--no-state", "only.log"]);
+    assert_eq!(output.status.code(), Some(1));
+    assert!(text(&output.stdout).contains("3 of 3 events could not be analyzed"), "{output:?}");
+
+    // A minority among supported records is reported as well.
+    std::fs::write(at.join("mixed.log"), logons("192.0.2.1", 9) + UNSUPPORTED).unwrap();
+    let summary = text(&run(at, &["detect", "--no-state", "mixed.log"]).stdout);
+    for program in ["filterlog", "qmgr", "dovecot"] {
+        assert!(summary.contains(program), "{summary}");
+    }
+}
+
+#[test]
+fn unknown_json_is_reported_after_the_models_have_learned_from_it() {
+    let directory = tempfile::tempdir().unwrap();
+    let record = |n: u32| {
+        format!("{{\"time\":{},\"src_ip\":\"10.0.0.{}\"}}\n", 1_767_600_000 + 2 * n, n % 9)
+    };
+    std::fs::write(directory.path().join("a.json"), (0..6_000).map(record).collect::<String>())
+        .unwrap();
+    let output = run(directory.path(), &["detect", "--no-state", "--json", "a.json"]);
+    let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(summary["bundle"].is_object(), "the log is too short for this test");
+    assert!(
+        text(&output.stderr).contains("6,000 of 6,000 records were not recognised"),
+        "{output:?}"
+    );
+}
+
+/// Returns the verdicts of the stored brute force finding about an address.
+fn stored_verdicts(at: &Path, address: &str) -> u64 {
+    let store = store::Store::open(&at.join("state/state.redb")).unwrap();
+    let query = store::Query { limit: 100, ..store::Query::default() };
+    let findings = store.view().unwrap().threats(&query).unwrap();
+    let of_address = findings.iter().filter(|it| it.entity.to_string().contains(address));
+    of_address.map(|it| it.count).sum()
+}
+
+#[test]
+fn follow_after_detect_reads_only_new_records() {
+    let directory = tempfile::tempdir().unwrap();
+    let (at, log) = (directory.path(), directory.path().join("auth.log"));
+    std::fs::write(&log, logons("198.51.100.7", 100)).unwrap();
+    assert!(run(at, &["detect", "--state", "state", "./auth.log"]).status.success());
+    let before = stored_verdicts(at, "198.51.100.7");
+    assert!(before > 0);
+
+    let mut file = std::fs::File::options().append(true).open(&log).unwrap();
+    file.write_all(logons("198.51.100.8", 100).replace("T10:", "T11:").as_bytes()).unwrap();
+    let arguments =
+        ["detect", "--state", "state", "--follow", "--json", "--output", "out", "auth.log"];
+    let follower = watchfire(at).args(arguments).stdout(Stdio::piped()).spawn().unwrap();
+    until("the new attack is found", || {
+        std::fs::read_to_string(at.join("out")).ok().filter(|it| it.contains("198.51.100.8"))
+    });
+    signal(&follower, "TERM");
+    let output = crate::follow::wait(follower, Duration::from_secs(20));
+    let summary: Value = serde_json::from_slice(&output.stdout).unwrap();
+    assert!(summary["verdicts"]["total"].as_u64().unwrap() <= 100, "{summary}");
+    assert_eq!(stored_verdicts(at, "198.51.100.7"), before);
+}
