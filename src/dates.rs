@@ -39,31 +39,11 @@ fn order(text: &str) -> Result<DateOrder, String> {
     DateOrder::parse(text).ok_or_else(|| "dmy (the day first) or mdy (the month first)".to_owned())
 }
 
-/// Seconds east of UTC: `+02:00`, `-0500`, `+2` or `Z`.
-fn offset(text: &str) -> Result<i32, String> {
-    let wrong = || {
+fn offset(text: &str) -> Result<i32, &'static str> {
+    node::timezone::parse_offset(text).ok_or(
         "an offset such as +02:00 or -0500; if daylight saving time begins or ends within the \
-         logs, read each part with its own"
-            .to_owned()
-    };
-    if matches!(text, "Z" | "z" | "UTC") {
-        return Ok(0);
-    }
-    let (sign, rest) = match text.split_at_checked(1) {
-        Some(("+", rest)) => (1, rest),
-        Some(("-", rest)) => (-1, rest),
-        _ => return Err(wrong()),
-    };
-    let (hours, minutes) = match (rest.split_once(':'), rest.len()) {
-        (Some(parts), _) => parts,
-        (None, 4) => rest.split_at_checked(2).ok_or_else(wrong)?,
-        (None, _) => (rest, "0"),
-    };
-    let number = |text: &str, below: i32| {
-        let digits = !text.is_empty() && text.bytes().all(|b| b.is_ascii_digit());
-        text.parse::<i32>().ok().filter(|n| digits && *n < below).ok_or_else(wrong)
-    };
-    Ok(sign * (number(hours, 15)? * 3_600 + number(minutes, 60)? * 60))
+         logs, read each part with its own",
+    )
 }
 
 #[cfg(test)]

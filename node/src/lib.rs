@@ -42,6 +42,7 @@ pub mod steward;
 pub mod summary;
 pub mod syslog;
 pub mod teaching;
+pub mod timezone;
 pub mod traces;
 
 /// The version that reports and findings name.

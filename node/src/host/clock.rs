@@ -11,6 +11,14 @@ pub fn year(time: Timestamp) -> i16 {
         .map_or(1970, |t| t.to_zoned(jiff::tz::TimeZone::UTC).year())
 }
 
+/// Reads the rules of an IANA time zone from the host's database.
+pub fn zone_rules(name: &str) -> Option<jiff::tz::TimeZone> {
+    // Senders choose the name, so it must not be able to leave the directory.
+    let is_name = name.chars().all(|c| c.is_ascii_alphanumeric() || "/_-+".contains(c));
+    let path = is_name.then(|| format!("/usr/share/zoneinfo/{name}"))?;
+    jiff::tz::TimeZone::tzif(name, &std::fs::read(path).ok()?).ok()
+}
+
 /// How far ahead a log's clock may be: a day covers every time zone and a clock set wrong.
 pub const AHEAD_SECONDS: f64 = 86_400.0;
 
