@@ -188,3 +188,17 @@ tests:
           - exp_labels: { severity: warning }
             exp_annotations:
               summary: '2 critical threats are open'
+  - interval: 1m
+    input_series:
+      - { series: 'watchfire_ingest_received_total{source="http:fw"}', values: '0+100x30' }
+      - { series: 'watchfire_ingest_rejected_total{source="http:fw", reason="malformed"}', values: '0+99x30' }
+      - { series: 'watchfire_ingest_received_total{source="http:ssh"}', values: '0+100x30' }
+      - { series: 'watchfire_ingest_rejected_total{source="http:ssh", reason="malformed"}', values: '0+1x30' }
+    alert_rule_test:
+      - eval_time: 25m
+        alertname: WatchfireRecordsRejected
+        exp_alerts:
+          - exp_labels: { severity: warning, source: 'http:fw' }
+            exp_annotations:
+              summary: 'Almost no records from http:fw are analyzed'
+              description: '`watchfire cluster status` names the reason.'

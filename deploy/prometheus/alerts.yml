@@ -90,6 +90,16 @@ groups:
           summary: "{{ $labels.instance }} discarded data or reached a limit: {{ $labels.kind }}"
           description: "`watchfire cluster status` says what was lost and what to do."
 
+      - alert: WatchfireRecordsRejected
+        expr: >-
+          sum by (source) (rate(watchfire_ingest_rejected_total{reason!="duplicate"}[15m]))
+          > 0.9 * sum by (source) (rate(watchfire_ingest_received_total[15m]))
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Almost no records from {{ $labels.source }} are analyzed"
+          description: "`watchfire cluster status` names the reason."
+
       - alert: WatchfireNotificationsFail
         expr: max by (channel) (watchfire_notification_channel_failing) > 0
         for: 5m

@@ -49,6 +49,7 @@ mod socket;
 mod threat;
 mod tokens;
 mod trends;
+mod upload;
 
 pub use agreement::Agreement;
 pub use problem::PROBLEM;
@@ -62,7 +63,7 @@ use crate::host::experiments::Experiments;
 use crate::host::tcp::Door;
 use crate::host::{cluster_files, web};
 use crate::monitor::Monitor;
-use crate::operations::{Desk, Findings, pass};
+use crate::operations::{Findings, pass};
 use crate::responding::Changed;
 use crate::traces::Traces;
 use actors::ports::Clock;
@@ -91,6 +92,7 @@ use tokio::time::sleep;
 use tokio_rustls::TlsAcceptor;
 use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
+pub use upload::Uploads;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
@@ -143,8 +145,8 @@ pub struct Shared {
     guesses: Rates,
     passwords: Passwords,
     repeats: Repeats,
-    /// Where programs hand records over.
-    desk: Desk,
+    /// The ingest state of a cluster node.
+    pub uploads: Option<Arc<Uploads>>,
     /// Whoever changes a finding.
     triage: tokio::sync::Mutex<()>,
     /// Whose tokens count.
@@ -182,7 +184,7 @@ impl Shared {
             clock,
             passwords: Passwords::default(),
             repeats: Repeats::default(),
-            desk: Desk::default(),
+            uploads: None,
             triage: tokio::sync::Mutex::default(),
             issuer: None,
             experiments: OnceLock::new(),

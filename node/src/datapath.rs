@@ -22,6 +22,7 @@ mod keeper;
 mod ledger;
 pub mod limits;
 pub mod message;
+pub mod registers;
 mod sharing;
 mod split;
 mod view;
@@ -32,7 +33,8 @@ pub use hours::history;
 pub use split::{Portion, Route, messages, parts, split};
 pub use view::{ClusterView, Owner, Peer};
 
-use crate::assembly::{Around, EDGE, Forecasts, LEARNING, Parts, References, start_all};
+use crate::accounting::IngestStats;
+use crate::assembly::{Around, EDGE, Forecasts, LEARNING, Node, Parts, References, start_all};
 use crate::explanation::{Depth, explain};
 use crate::host::output::Output;
 use crate::traces::Traces;
@@ -46,28 +48,37 @@ use checkpoints::Checkpoints;
 use cluster::BoxFuture;
 use cluster::fabric::{Answer, Caller, Fabric, Lane, Permission, Resource, Who};
 use cluster::replication::Replication;
+use detection::rules::RuleSet;
 use engine::{Engine, Making};
 use hours::Counted;
 use ingest::{Append, Ingest};
 use keeper::{Keeper, Shared};
 use ledger::Ledger;
-use limits::{APPENDS, EXPLANATIONS, FORECASTS, HEADS, JUDGED, PRICED, TAKEN};
+use limits::{ANALYZE_ATTEMPTS, APPENDS, EXPLANATIONS, FORECASTS, HEADS, JUDGED, PRICED, TAKEN};
 use message::{DataRequest, DataResponse};
 use regions::control_log::limits::WORKLOADS;
+use registers::Registers;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use store::Store;
-use threat::{Text, ThreatId};
+use threat::{EventBatch, Text, ThreatId};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
 /// The data path of a node: answers on the data lane once it runs.
 pub struct DataPath {
     running: OnceLock<Running>,
     appends: Semaphore,
+    stats: Arc<IngestStats>,
 }
+
+/// Why events cannot be analyzed at the moment.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct Unavailable(String);
 
 struct Running {
     ingest: Arc<Ingest>,
+    registers: Registers,
     store: Arc<Store>,
     ledger: Arc<Ledger>,
     threats: Arc<Replication>,
@@ -110,7 +121,7 @@ pub struct Needs {
 
 impl Default for DataPath {
     fn default() -> Self {
-        Self { running: OnceLock::new(), appends: Semaphore::new(APPENDS) }
+        Self { running: OnceLock::new(), appends: Semaphore::new(APPENDS), stats: Arc::default() }
     }
 }
 
@@ -171,11 +182,12 @@ impl DataPath {
                 learning,
                 edge,
             };
-            let started = start_all(parts, actors, Some(around)).await;
-            let mut node = started.map_err(|e| Error::Ended(e.to_string()))?;
-            let ingest =
-                Arc::new(Ingest { engine, fabric, view, traces, under_way: Default::default() });
+            let (rules, clock) = (Arc::clone(&parts.rules), Arc::clone(&parts.clock));
+            let node = start_all(parts, actors, Some(around)).await.map_err(ended)?;
+            let (stats, under_way) = (Arc::clone(&self.stats), Default::default());
+            let ingest = Arc::new(Ingest { engine, fabric, view, traces, stats, rules, under_way });
             let running = Running {
+                registers: Registers::new(Arc::clone(&store), &ingest, threads, clock),
                 ingest,
                 store,
                 ledger,
@@ -188,11 +200,16 @@ impl DataPath {
                 explanations: Arc::new(Semaphore::new(EXPLANATIONS)),
                 threads,
             };
-            // It runs once.
-            let _ = self.running.set(running);
-            let _panicked = (&mut node.ended).await.is_err();
-            Err(Error::Ended(node.why_ended()))
+            self.serve(running, node).await
         })
+    }
+
+    /// Answers requests until the supervision tree gives up.
+    async fn serve(&self, running: Running, mut node: Node) -> Result<(), Error> {
+        // It runs once.
+        let _ = self.running.set(running);
+        let _panicked = (&mut node.ended).await.is_err();
+        Err(Error::Ended(node.why_ended()))
     }
 
     /// Where the actors of this node are listed, once they run.
@@ -200,51 +217,81 @@ impl DataPath {
         Some(&self.running.get()?.ingest.engine.directory)
     }
 
+    fn running(&self) -> Result<&Running, Unavailable> {
+        self.running.get().ok_or_else(|| Unavailable("this node's detection is starting".into()))
+    }
+
+    /// Returns the counters of received records.
+    pub const fn stats(&self) -> &Arc<IngestStats> {
+        &self.stats
+    }
+
+    /// Returns the cluster's registers, once the node runs.
+    pub fn registers(&self) -> Result<&Registers, Unavailable> {
+        Ok(&self.running()?.registers)
+    }
+
+    /// Returns the rules in use, once the node runs.
+    pub fn rules(&self) -> Result<Arc<RuleSet>, Unavailable> {
+        Ok(self.running()?.ingest.rules.now())
+    }
+
+    /// Sends batches that this node has decoded to the owners of their events, and waits for the
+    /// verdicts. Each batch comes with the offset before it in `stream`.
+    ///
+    /// # Errors
+    /// When an owner stays unavailable. The same batches may be sent again.
+    pub async fn analyze(
+        &self,
+        stream: &Text,
+        durability: message::Durability,
+        batches: &[(EventBatch, u64)],
+    ) -> Result<(), Unavailable> {
+        let mut reason = String::new();
+        for _ in 0..ANALYZE_ATTEMPTS {
+            let _room = self.appends.acquire().await;
+            match self.running()?.ingest.analyze(stream, durability, batches).await {
+                Ok(_) => return Ok(()),
+                Err(error) => reason = error,
+            }
+        }
+        Err(Unavailable(reason))
+    }
+
     async fn answer(&self, caller: &Caller, request: Vec<u8>) -> DataResponse {
-        let Some(running) = self.running.get() else {
-            return DataResponse::Waits("this node's detection is starting".into());
+        let running = match self.running() {
+            Ok(running) => running,
+            Err(Unavailable(reason)) => return DataResponse::Waits(reason),
         };
         let (ask, behind) = match message::decode(&request) {
             Ok(decoded) => decoded,
             Err(error) => return DataResponse::Refused(format!("not a message: {error}")),
         };
-        let is_node = matches!(caller.identity.who, Who::Node { .. });
-        if let DataRequest::Append { .. } | DataRequest::Together { .. } = ask
-            && let Err(reason) = caller.may(Permission::Write(Resource::Events))
-        {
+        if let Err(reason) = authorize(caller, &ask) {
             return DataResponse::Refused(reason);
         }
         match ask {
             DataRequest::Append { source, durability, options, at, last } => {
                 let _room = self.appends.acquire().await;
-                running
-                    .ingest
-                    .append(Append { source, durability, options, at, last }, behind)
-                    .await
+                let append = Append { source, durability, options, at, last };
+                running.ingest.append(&source_name(caller), append, behind).await
             }
             DataRequest::Together { durability, pieces } => {
                 let _room = self.appends.acquire().await;
-                running.ingest.append_together(durability, pieces, behind).await
+                running
+                    .ingest
+                    .append_together(&source_name(caller), durability, pieces, behind)
+                    .await
             }
             DataRequest::Ledger { source } => running.ledger(source.to_string()).await,
-            DataRequest::Part { .. }
-            | DataRequest::Parts { .. }
-            | DataRequest::Keep(_)
-            | DataRequest::Checkpoint(_)
-            | DataRequest::Held
-            | DataRequest::Fetch { .. }
-            | DataRequest::HourHeads { .. }
-            | DataRequest::Hours(_)
-                if !is_node =>
-            {
-                DataResponse::Refused("this is between nodes".into())
-            }
             DataRequest::Part { source, durability } => {
                 running.judge(durability, vec![(source, behind.len() as u32)], behind).await
             }
             DataRequest::Parts { durability, sources } => {
                 running.judge(durability, sources, behind).await
             }
+            DataRequest::ReadRegisters { prefix } => running.registers.serve_read(&prefix).await,
+            DataRequest::WriteRegister(register) => running.registers.serve_write(register).await,
             DataRequest::Keep(copies) => running.keep(copies).await,
             DataRequest::Checkpoint(part) => running.hold(part).await,
             DataRequest::Held => {
@@ -267,6 +314,41 @@ impl DataPath {
             }
             DataRequest::Hidden => running.read(|view| view.hidden(), DataResponse::Hidden).await,
         }
+    }
+}
+
+fn authorize(caller: &Caller, request: &DataRequest) -> Result<(), String> {
+    match request {
+        DataRequest::Append { .. } | DataRequest::Together { .. } => {
+            caller.may(Permission::Write(Resource::Events))
+        }
+        DataRequest::Part { .. }
+        | DataRequest::Parts { .. }
+        | DataRequest::Keep(_)
+        | DataRequest::Checkpoint(_)
+        | DataRequest::Held
+        | DataRequest::Fetch { .. }
+        | DataRequest::HourHeads { .. }
+        | DataRequest::Hours(_)
+        | DataRequest::ReadRegisters { .. }
+        | DataRequest::WriteRegister(_)
+            if !matches!(caller.identity.who, Who::Node { .. }) =>
+        {
+            Err("this is between nodes".into())
+        }
+        _ => Ok(()),
+    }
+}
+
+fn ended(error: impl ToString) -> Error {
+    Error::Ended(error.to_string())
+}
+
+/// Returns the name under which a caller's records are counted. A node sends those of `[[logs]]`.
+fn source_name(caller: &Caller) -> String {
+    match &caller.identity.who {
+        Who::Node { name, .. } => format!("logs:{name}"),
+        Who::Operator { name, .. } => format!("send:{name}"),
     }
 }
 

@@ -331,6 +331,13 @@ impl Feeding {
         }
         let (places, mut logs): (Vec<usize>, Vec<&mut Log>) =
             self.open.iter_mut().enumerate().filter_map(|(n, f)| Some((n, f.log()?))).unzip();
+        for log in logs.iter_mut().filter(|log| log.skipped > 0 && self.with.settings.follow) {
+            let count = std::mem::take(&mut log.skipped);
+            (self.with.settings.tell)(&format!(
+                "{}: oversized records skipped: {count}",
+                log.source
+            ));
+        }
         let mut turn = tokio::select! {
             turn = entrance.turn(&mut logs) => turn?,
             _ = stop.changed() => return Ok(true),

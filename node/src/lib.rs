@@ -4,6 +4,7 @@
 //! starts the actors; [`host`] is the only place that touches clock, files and environment. All
 //! decisions are made in the engine.
 
+pub mod accounting;
 pub mod api;
 pub mod assembly;
 pub mod bench;
@@ -16,6 +17,7 @@ pub mod feeding;
 pub mod findings;
 pub mod forecasting;
 pub mod framing;
+pub mod gateway;
 pub mod health;
 pub mod host;
 pub mod inputs;

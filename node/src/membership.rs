@@ -7,8 +7,9 @@ mod founding;
 mod services;
 mod view;
 
-use crate::api::{Agreement, Api, Shared};
+use crate::api::{Agreement, Api, Shared, Uploads};
 use crate::datapath::DataPath;
+use crate::gateway::Gateway;
 use crate::host::audit::AuditFile;
 use crate::host::clock::{BootClock, SystemClock};
 use crate::host::cluster_files::{self, Who, random};
@@ -184,6 +185,8 @@ pub struct Running {
     pub events: Arc<Store>,
     /// Answers for events; waits for [`detect`].
     pub data: Arc<DataPath>,
+    /// Takes the records that senders push.
+    pub gateway: Arc<Gateway>,
     /// Answers for bundles and playbooks; waits for [`detect`].
     pub models: Arc<Rollout>,
     /// Answers for actors; waits for [`detect`].
@@ -234,13 +237,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         let founds = how == How::Founds;
         let credentials = credentials(config)?;
         let known = cluster_files::who(config)?;
-        match (&known, founds) {
-            (Some(_), true) => return Err(Error::FoundedAlready(config.name.clone())),
-            (None, false) if config.seeds.is_empty() => {
-                return Err(Error::Alone(config.name.clone()));
-            }
-            _ => {}
-        }
+        check_start(config, known.is_some(), founds)?;
         let listen = |error| Error::Listen { address: config.listen.clone(), error };
         let door = Door::bind(&config.listen).await.map_err(listen)?;
         let address = match &config.advertise {
@@ -289,7 +286,8 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         }
         // It was checked when the configuration was read.
         let wanted = config.api.address(&config.listen).unwrap_or_default();
-        let shared = api_of(config, &member, &fabric);
+        let gateway = Arc::new(Gateway::new(Arc::clone(&data)));
+        let shared = api_of(config, &member, &fabric, &gateway);
         let monitor = Arc::clone(&shared.monitor);
         let api = Arc::new(Api::new(shared, config.api.clone(), wanted));
         let (traces, changed) = (traces(config, &monitor), Changed::new(CHANGES));
@@ -298,6 +296,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             events,
             member,
             data,
+            gateway,
             models,
             steward,
             api,
@@ -308,6 +307,15 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             who,
         })
     })
+}
+
+/// Refuses to found a cluster twice, or to join one without seeds.
+fn check_start(config: &NodeConfig, is_member: bool, founds: bool) -> Result<(), Error> {
+    match (is_member, founds) {
+        (true, true) => Err(Error::FoundedAlready(config.name.clone())),
+        (false, false) if config.seeds.is_empty() => Err(Error::Alone(config.name.clone())),
+        _ => Ok(()),
+    }
 }
 
 /// Marks the storage as restored if the node starts from a copy of its directory.
@@ -327,13 +335,20 @@ fn traces(config: &NodeConfig, monitor: &Monitor) -> Traces {
 }
 
 /// What the API of a node works with: the node itself, asked as by others.
-fn api_of(config: &NodeConfig, member: &Member, fabric: &Arc<Fabric>) -> Shared {
+fn api_of(
+    config: &NodeConfig,
+    member: &Member,
+    fabric: &Arc<Fabric>,
+    gateway: &Arc<Gateway>,
+) -> Shared {
     let address = member.me().address.clone();
     let cluster = Cluster::of(Arc::clone(fabric), vec![address.clone()]);
     let findings = Findings::Cluster(cluster, Node { fabric: Arc::clone(fabric), address });
     let (agreement, secure) = (Agreement::Cluster(member.view()), config.api.certificate.is_some());
     let audit = AuditFile::in_folder(&config.data);
-    Shared::new(agreement, findings, &config.cluster, Some(audit), secure)
+    let mut shared = Shared::new(agreement, findings, &config.cluster, Some(audit), secure);
+    shared.uploads = Some(Uploads::new(Arc::clone(gateway), config.api.timezones.clone()).into());
+    shared
 }
 
 /// Who the node is from this start on, which is noted unless it has a cluster to found first.

@@ -3,20 +3,17 @@
 //! A message is acknowledged once its records have verdicts that survive a node, so that NATS hands
 //! it over again whatever fails in between. Nodes that name the same consumer share its messages.
 
-use crate::datapath::message::Durability;
-use crate::host::nats::{Consumer, Message};
-use crate::operations::{Cluster, Feed};
+mod reader;
+
+use crate::gateway::Gateway;
+use crate::timezone::Timezone;
 use actors::service::{Service, state};
+use reader::Reader;
 use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
-use std::time::Duration;
+use std::sync::atomic::AtomicU64;
 use tokio::task::JoinSet;
-use tokio::time::sleep;
-
-/// Pause after something that has to be tried again.
-const AGAIN: Duration = Duration::from_secs(1);
 
 /// `[[nats]]` of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -36,6 +33,9 @@ pub struct Settings {
     pub credentials: Option<PathBuf>,
     /// Authorities, PEM, beside those that this machine trusts.
     pub authorities: Option<PathBuf>,
+    /// The zone of timestamps that name none; UTC by default.
+    #[serde(default)]
+    pub timezone: Timezone,
 }
 
 fn watchfire() -> String {
@@ -77,7 +77,7 @@ struct Counts {
 /// Takes records from streams for the cluster.
 pub struct Nats {
     /// Where records are judged.
-    pub cluster: Cluster,
+    pub gateway: Arc<Gateway>,
     /// The streams.
     pub streams: Vec<Settings>,
 }
@@ -92,71 +92,17 @@ impl Nats {
             Box::pin(async move {
                 let mut reading = JoinSet::new();
                 for settings in all.streams.clone() {
-                    let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
-                    reading.spawn(async move { read(&settings, &all.cluster, &counts).await });
+                    let (gateway, counts) = (Arc::clone(&all.gateway), Arc::clone(&counts));
+                    reading.spawn(Reader::new(settings, gateway, counts).run());
                 }
-                // Each goes on for ever; there may be none.
-                while reading.join_next().await.is_some() {}
-                std::future::pending().await
+                // A reader ends only by panicking. The supervisor then restarts all of them.
+                match reading.join_next().await {
+                    Some(ended) => Ok(ended?),
+                    None => std::future::pending().await,
+                }
             })
         });
         service.showing(state(move || Arc::clone(&shown)))
-    }
-}
-
-async fn read(settings: &Settings, cluster: &Cluster, counts: &Counts) {
-    let (mut told, mut feed) = (None, Feed::new(&format!("nats:{}", settings.stream)));
-    loop {
-        let ended = match Consumer::open(settings).await {
-            Ok(mut consumer) => {
-                tracing::info!(target: "logs", "reads {} of {}", settings.stream, settings.place());
-                told = None;
-                loop {
-                    match consumer.next().await {
-                        Ok(messages) => judge(messages, &mut feed, cluster, counts).await,
-                        Err(error) => break error,
-                    }
-                }
-            }
-            Err(error) => error,
-        };
-        if told.as_ref() != Some(&ended) {
-            let (stream, server) = (&settings.stream, settings.place());
-            tracing::warn!("no records of {stream} from {server}: {ended}");
-            told = Some(ended);
-        }
-        sleep(AGAIN).await;
-    }
-}
-
-/// Has messages judged, however long that takes, and acknowledges them.
-async fn judge(messages: Vec<Message>, feed: &mut Feed, cluster: &Cluster, counts: &Counts) {
-    let mut records = Vec::new();
-    for message in &messages {
-        records.extend_from_slice(message.payload());
-        if !records.ends_with(b"\n") {
-            records.push(b'\n');
-        }
-    }
-    while !records.is_empty() {
-        match feed.judge(cluster, &records, Durability::Region).await {
-            Ok(sent) => {
-                counts.messages.fetch_add(messages.len() as u64, Relaxed);
-                counts.events.fetch_add(sent.counts.events, Relaxed);
-                counts.set_aside.fetch_add(sent.counts.quarantined, Relaxed);
-                break;
-            }
-            Err(error) => {
-                tracing::warn!("records of NATS wait: {error}");
-                for message in &messages {
-                    message.still_working().await;
-                }
-                sleep(AGAIN).await;
-            }
-        }
-    }
-    for message in messages {
-        message.acknowledge().await;
     }
 }
 

@@ -39,7 +39,6 @@ pub use documents::Documents;
 pub use error::Error;
 pub use exceptions::{EXPECTED, Effect, Excepted, USUAL_DAYS, now};
 pub use findings::{Findings, MOST, ThreatChange, assignee, grouped, incidents, label_of};
-pub use logs::{Desk, Feed, Piece};
 pub use members::{Barred, MembershipChange, MembershipPlan};
 pub use playbooks::Published;
 pub use regions::{MovePlan, Moved, NodeInRegion, RegionStatus, RegionsStatus, WorkloadStatus};

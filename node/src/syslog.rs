@@ -1,19 +1,22 @@
 //! Syslog over TCP (RFC 6587) and TLS (RFC 5425): what devices and relays send by themselves.
 //!
-//! Nobody acknowledges syslog. So the records of all connections go through one short queue, and
+//! Nobody acknowledges syslog. So the records of a listener go through one short queue, and
 //! while that is full nothing more is read: senders keep what they cannot hand over.
 
 mod framing;
 
+use crate::accounting::Reason;
 use crate::datapath::message::Durability;
+use crate::gateway::{Gateway, Position, Request};
 use crate::host::cluster_files;
 use crate::host::tcp::Door;
 use crate::host::web;
-use crate::operations::{Cluster, Feed};
+use crate::timezone::Timezone;
 use actors::service::{Service, state};
 use cluster::fabric::{BoxStream, Listener as _};
 use framing::Framing;
 use serde::{Deserialize, Serialize};
+use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
@@ -52,6 +55,9 @@ pub struct Settings {
     pub key: Option<PathBuf>,
     /// Authorities, PEM: who shows no certificate of theirs is turned away.
     pub clients: Option<PathBuf>,
+    /// The zone of timestamps that name none; UTC by default.
+    #[serde(default)]
+    pub timezone: Timezone,
 }
 
 impl Settings {
@@ -93,7 +99,7 @@ struct Counts {
 /// Takes syslog for the cluster.
 pub struct Syslog {
     /// Where records are judged.
-    pub cluster: Cluster,
+    pub gateway: Arc<Gateway>,
     /// Where to listen.
     pub listeners: Vec<Settings>,
 }
@@ -106,108 +112,138 @@ impl Syslog {
         let service = Service::new("syslog", move |_| {
             let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
             Box::pin(async move {
-                let (queue, records) = mpsc::channel(WAITING);
                 let mut tasks = JoinSet::new();
                 for settings in all.listeners.clone() {
-                    tasks.spawn(listen(settings, queue.clone(), Arc::clone(&counts)));
+                    let (queue, records) = mpsc::channel(WAITING);
+                    let listener = Arc::new(Listener {
+                        source: format!("syslog:{}", settings.listen),
+                        settings,
+                        gateway: Arc::clone(&all.gateway),
+                        counts: Arc::clone(&counts),
+                        queue,
+                    });
+                    tasks.spawn(Arc::clone(&listener).listen());
+                    tasks.spawn(listener.analyze(records));
                 }
-                // It ends with the last listener, of which there may be none.
-                drop(queue);
-                judge(&all.cluster, records, &counts).await;
-                std::future::pending().await
+                // The tasks end only by panicking. The supervisor then restarts all listeners.
+                match tasks.join_next().await {
+                    Some(ended) => Ok(ended?),
+                    None => std::future::pending().await,
+                }
             })
         });
         service.showing(state(move || Arc::clone(&shown)))
     }
 }
 
-/// Has all records judged, in the order in which they came.
-async fn judge(cluster: &Cluster, mut records: mpsc::Receiver<Vec<u8>>, counts: &Counts) {
-    let mut feed = Feed::new("syslog");
-    while let Some(mut batch) = records.recv().await {
-        while batch.len() < BATCH_BYTES
-            && let Ok(more) = records.try_recv()
-        {
-            batch.extend(more);
-        }
-        loop {
-            match feed.judge(cluster, &batch, Durability::Local).await {
-                Ok(sent) => {
-                    counts.events.fetch_add(sent.counts.events, Relaxed);
-                    counts.set_aside.fetch_add(sent.counts.quarantined, Relaxed);
-                    break;
-                }
-                Err(error) => {
-                    tracing::warn!("syslog waits: {error}");
-                    sleep(AGAIN).await;
-                }
-            }
-        }
-    }
+/// One listening address.
+struct Listener {
+    /// Its name in metrics and warnings.
+    source: String,
+    settings: Settings,
+    gateway: Arc<Gateway>,
+    counts: Arc<Counts>,
+    queue: mpsc::Sender<Vec<u8>>,
 }
 
-/// Takes connections at one address.
-async fn listen(settings: Settings, queue: mpsc::Sender<Vec<u8>>, counts: Arc<Counts>) {
-    let mut told = false;
-    let (mut door, tls) = loop {
-        let door = Door::bind(&settings.listen).await.map_err(|error| error.to_string());
-        let tls = settings.tls().map_err(|error| error.to_string());
-        match door.and_then(|door| Ok((door, tls?))) {
-            Ok(ready) => break ready,
-            Err(error) if !told => {
-                told = true;
-                tracing::warn!("no syslog yet at {}: {error}", settings.listen);
+impl Listener {
+    /// Analyzes the queued records in the order of their arrival.
+    async fn analyze(self: Arc<Self>, mut queue: mpsc::Receiver<Vec<u8>>) {
+        let (source, timezone) = (&*self.source, &self.settings.timezone);
+        let mut position = Position::new("syslog");
+        while let Some(mut batch) = queue.recv().await {
+            while batch.len() < BATCH_BYTES
+                && let Ok(more) = queue.try_recv()
+            {
+                batch.extend(more);
             }
+            let request =
+                Request { source, records: &batch, timezone, durability: Durability::Local };
+            let outcome = loop {
+                match self.gateway.append(request, &position, &mut |_, _| ()).await {
+                    Ok(outcome) => break outcome,
+                    Err(error) => tracing::warn!(source, %error, "ingest is delayed"),
+                }
+                sleep(AGAIN).await;
+            };
+            self.counts.events.fetch_add(outcome.counts.events, Relaxed);
+            self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
+            position = outcome.end;
+        }
+    }
+
+    fn report(&self, error: &str) {
+        self.gateway.stats().record_error(&self.source, error);
+    }
+
+    async fn listen(self: Arc<Self>) {
+        let (mut door, tls) = loop {
+            let door = Door::bind(&self.settings.listen).await.map_err(|error| error.to_string());
+            let tls = self.settings.tls().map_err(|error| error.to_string());
+            match door.and_then(|door| Ok((door, tls?))) {
+                Ok(ready) => break ready,
+                Err(error) => self.report(&format!("cannot listen: {error}")),
+            }
+            sleep(AGAIN).await;
+        };
+        self.gateway.stats().clear_error(&self.source);
+        tracing::info!(target: "logs", "syslog at {}", self.settings.listen);
+        let (room, mut open) = (Arc::new(Semaphore::new(CONNECTIONS)), JoinSet::new());
+        loop {
+            while open.try_join_next().is_some() {}
+            if room.available_permits() == 0 {
+                self.report(&format!("further senders wait: {CONNECTIONS} are connected"));
+            }
+            // It is never closed.
+            let Ok(permit) = Arc::clone(&room).acquire_owned().await else { return };
+            let stream = match door.accept().await {
+                Ok(stream) => stream,
+                Err(error) => {
+                    self.report(&format!("cannot accept a connection: {error}"));
+                    sleep(AGAIN).await;
+                    continue;
+                }
+            };
+            self.counts.connections.fetch_add(1, Relaxed);
+            let (listener, tls) = (Arc::clone(&self), tls.clone());
+            open.spawn(async move {
+                listener.serve(stream, tls).await;
+                drop(permit);
+            });
+        }
+    }
+
+    async fn serve(&self, stream: BoxStream, tls: Option<TlsAcceptor>) {
+        let Some(tls) = tls else { return self.read(stream).await };
+        match timeout(HANDSHAKE_TIME, tls.accept(stream)).await {
+            Ok(Ok(stream)) => self.read(stream).await,
+            // A load balancer's health check connects and sends nothing.
+            Ok(Err(error)) if error.kind() != ErrorKind::InvalidData => {}
+            Ok(Err(error)) => self.report(&format!("a TLS handshake failed: {error}")),
             Err(_) => {}
         }
-        sleep(AGAIN).await;
-    };
-    tracing::info!(target: "logs", "syslog at {}", settings.listen);
-    let (room, mut open) = (Arc::new(Semaphore::new(CONNECTIONS)), JoinSet::new());
-    loop {
-        while open.try_join_next().is_some() {}
-        // It is never closed.
-        let Ok(place) = Arc::clone(&room).acquire_owned().await else { return };
-        let Ok(stream) = door.accept().await else {
-            sleep(AGAIN).await;
-            continue;
-        };
-        counts.connections.fetch_add(1, Relaxed);
-        let (tls, queue, counts) = (tls.clone(), queue.clone(), Arc::clone(&counts));
-        open.spawn(async move {
-            greet(stream, tls, &queue, &counts).await;
-            drop(place);
-        });
     }
-}
 
-async fn greet(
-    stream: BoxStream,
-    tls: Option<TlsAcceptor>,
-    queue: &mpsc::Sender<Vec<u8>>,
-    counts: &Counts,
-) {
-    let Some(tls) = tls else { return take(stream, queue, counts).await };
-    match timeout(HANDSHAKE_TIME, tls.accept(stream)).await {
-        Ok(Ok(stream)) => take(stream, queue, counts).await,
-        Ok(Err(error)) => tracing::warn!("somebody cannot send syslog: {error}"),
-        Err(_) => {}
-    }
-}
-
-/// Takes what comes on a connection, to its end.
-async fn take(mut stream: impl AsyncRead + Unpin, queue: &mpsc::Sender<Vec<u8>>, counts: &Counts) {
-    let (mut framing, mut chunk) = (Framing::default(), vec![0; CHUNK_BYTES]);
-    loop {
-        // How a connection ends is the business of who opened it.
-        let read = stream.read(&mut chunk).await.unwrap_or(0);
-        let records = match chunk.get(..read) {
-            Some(bytes) if read > 0 => framing.push(bytes),
-            _ => framing.end(),
-        };
-        counts.too_long.fetch_add(framing.too_long(), Relaxed);
-        if !records.is_empty() && queue.send(records).await.is_err() || read == 0 {
-            return;
+    /// Queues the messages of a connection until it ends.
+    async fn read(&self, mut stream: impl AsyncRead + Unpin) {
+        let (mut framing, mut chunk) = (Framing::default(), vec![0; CHUNK_BYTES]);
+        let (stats, source) = (self.gateway.stats(), &self.source);
+        loop {
+            // A reset ends the stream like a close; what was received is still analyzed.
+            let read = stream.read(&mut chunk).await.unwrap_or(0);
+            let records = match read {
+                0 => framing.end().unwrap_or_else(|| {
+                    stats.reject(source, Reason::Truncated, 1, "shorter than its declared length");
+                    Vec::new()
+                }),
+                _ => framing.push(&chunk[..read]),
+            };
+            let too_long = framing.too_long();
+            self.counts.too_long.fetch_add(too_long, Relaxed);
+            stats.reject(source, Reason::Oversized, too_long, "a syslog message exceeds 64 KiB");
+            if !records.is_empty() && self.queue.send(records).await.is_err() || read == 0 {
+                return;
+            }
         }
     }
 }

@@ -116,13 +116,14 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
     });
     let refused = ask(third, "POST /api/v1/logs", &key, &cleared).unwrap();
     assert_eq!(refused.0, 403, "an analyst sends no logs");
+    let retried = format!("{cookie}\r\nIdempotency-Key: 1");
     for _ in 0..2 {
-        let (status, _, taken) = ask(second, "POST /api/v1/logs", &cookie, &cleared).unwrap();
+        let (status, _, taken) = ask(second, "POST /api/v1/logs", &retried, &cleared).unwrap();
         assert_eq!((status, &taken["events"], &taken["set_aside"]), (200, &json!(1), &json!(0)));
     }
     // Whichever node judged them, the answer knows what they are part of.
     let (status, _, told) =
-        ask(second, "POST /api/threat/detect-realtime", &cookie, &cleared).unwrap();
+        ask(second, "POST /api/threat/detect-realtime", &retried, &cleared).unwrap();
     assert_eq!((status, &told["threats"][0]["entity"]["name"]), (200, &json!("ws1.corp.example")));
     assert!(told["incidents"][0]["advice"].is_string(), "{told}");
     let found = until("the third knows what it tells", || {

@@ -28,6 +28,7 @@ mod follow;
 mod forecast;
 mod half_open;
 mod health;
+mod ingest;
 mod install;
 mod joining;
 mod kills;

@@ -9,7 +9,7 @@ use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 
 /// A process that ends with the test.
-struct Running(Child);
+pub struct Running(pub Child);
 
 impl Drop for Running {
     fn drop(&mut self) {
@@ -125,7 +125,7 @@ fn devices_send_syslog_by_tcp_and_by_tls() {
 }
 
 /// Says something to a server of NATS, and waits until it was taken.
-fn publish(port: u16, messages: &[(&str, String)]) -> Option<()> {
+pub fn publish(port: u16, messages: &[(&str, String)]) -> Option<()> {
     let mut server = TcpStream::connect(("127.0.0.1", port)).ok()?;
     let mut said = "CONNECT {\"verbose\":false}\r\n".to_owned();
     for (subject, payload) in messages {

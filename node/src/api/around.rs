@@ -2,6 +2,7 @@
 
 use super::limits::REQUEST_TIME;
 use super::problem::{PROBLEM, Problem};
+use super::upload::{UPLOAD_TIMEOUT, is_upload};
 use axum::body::to_bytes;
 use axum::extract::Request;
 use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
@@ -29,11 +30,12 @@ const HEADERS: [(HeaderName, &str); 6] = [
 
 /// Has a request answered in time and in form.
 pub async fn answer(request: Request, next: Next) -> Response {
-    let done = tokio::time::timeout(REQUEST_TIME, next.run(request)).await;
+    let limit = if is_upload(request.uri().path()) { UPLOAD_TIMEOUT } else { REQUEST_TIME };
+    let done = tokio::time::timeout(limit, next.run(request)).await;
     let mut response = match done {
         Ok(response) => in_form(response).await,
         Err(_) => {
-            let detail = format!("no answer within {REQUEST_TIME:?}; it may still be done");
+            let detail = format!("no answer within {limit:?}; it may still be done");
             Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).into_response()
         }
     };

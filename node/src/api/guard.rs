@@ -116,15 +116,16 @@ pub async fn admit(
         return Err(Problem::new(StatusCode::FORBIDDEN, detail));
     }
     request.extensions_mut().insert(caller.clone());
+    // Logs are not audited, and their routes read the body themselves under other limits.
+    if permission == Permission::Write(Resource::Events) {
+        guard.shared.within(&caller, permission, request.uri().path(), &[])?;
+        return Ok(next.run(request).await);
+    }
     let files = [Resource::Bundles, Resource::Playbooks].map(Permission::Write);
     let most = if files.contains(&permission) { FILE_BYTES } else { BODY_BYTES };
     let (parts, body) = request.into_parts();
     let body = whole(body, most).await?;
     guard.shared.within(&caller, permission, parts.uri.path(), &body)?;
-    // Logs change nothing that people decide: notes of them would be a second log.
-    if permission == Permission::Write(Resource::Events) {
-        return Ok(next.run(Request::from_parts(parts, Body::from(body))).await);
-    }
     // Some questions are too long for a path.
     if permission == Permission::Read {
         let mut response = next.run(Request::from_parts(parts, Body::from(body))).await;

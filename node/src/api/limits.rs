@@ -134,6 +134,3 @@ pub const FOLDED: usize = 1_000;
 /// Time in which nodes that hear of each other know the same: they compare every ten seconds at
 /// most, and their clocks may differ.
 pub const SETTLED: Duration = Duration::from_secs(15);
-
-/// Bytes of a packed body of records once it is unpacked.
-pub const UNPACKED_BYTES: usize = 16 << 20;

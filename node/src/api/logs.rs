@@ -2,20 +2,20 @@
 
 use super::Shared;
 use super::problem::Problem;
-use super::shippers::unpacked;
+use super::upload::Upload;
 use crate::datapath::message::Durability;
+use crate::gateway::Outcome;
 use crate::operations::ThreatView;
 use crate::summary::incident_json;
-use axum::body::Bytes;
+use axum::Json;
 use axum::extract::{Query, State};
-use axum::http::{HeaderMap, StatusCode};
-use axum::{Extension, Json};
+use axum::http::StatusCode;
 use cluster::replication::Record;
 use detection::incidents::group;
 use detection::tally::Names;
-use regions::control_log::access::Caller;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::ThreatClass;
 use threat::entity::Entity;
@@ -29,6 +29,10 @@ pub struct Wanted {
     /// What the answer promises: that verdicts are on one disk (`local`, the usual), on two of the
     /// region (`region`), or in two regions (`global`).
     durability: Option<String>,
+    /// The zone of timestamps that name none: an offset such as `-05:00`, or an IANA name.
+    #[serde(rename = "timezone")]
+    #[param(rename = "timezone")]
+    _timezone: Option<String>,
 }
 
 /// What became of records.
@@ -40,6 +44,8 @@ pub struct Taken {
     set_aside: u64,
     /// Some of them.
     examples: Vec<SetAside>,
+    /// Those of `events` that no parser or rule covers, by the program that wrote them.
+    unrecognised: BTreeMap<String, u64>,
 }
 
 /// A record that could not be read.
@@ -57,35 +63,47 @@ struct SetAside {
 ///
 /// The body has whole records as they lie in a file, in any format that Watchfire reads, such as
 /// JSON lines, syslog, Zeek, or CSV with its header, packed by gzip or not. The answer comes when
-/// all of them have verdicts; what they tell is among the findings a moment later. The same body
-/// sent to the same node again is judged once.
+/// all of them have verdicts; what they tell is among the findings a moment later. A retry with
+/// the same `Idempotency-Key` header and body is analyzed once, at any node.
 #[utoipa::path(
     post,
     path = "/api/v1/logs",
     tag = "logs",
     params(Wanted),
     request_body(content = String, content_type = "application/octet-stream"),
-    responses((status = 200, description = "What became of them.", body = Taken)),
+    responses(
+        (status = 200, description = "What became of them.", body = Taken),
+        (status = 422, description = "No record could be parsed.", body = Problem),
+    ),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn send(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    Query(wanted): Query<Wanted>,
-    headers: HeaderMap,
-    records: Bytes,
-) -> Result<Json<Taken>, Problem> {
-    let records = unpacked(&headers, records)?;
+pub async fn send(Query(wanted): Query<Wanted>, upload: Upload) -> Result<Json<Taken>, Problem> {
     let durability = wanted.durability.as_deref().unwrap_or(Durability::Local.name());
-    let durability: Durability =
-        durability.parse().map_err(|e: String| Problem::new(StatusCode::BAD_REQUEST, e))?;
-    let sent = api.desk.judge(api.cluster()?, &caller.name, &records, durability).await?.sent;
+    let invalid = |e: String| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, e));
+    let outcome = analyze(&upload, durability.parse().map_err(invalid)?).await?;
     let example = |(line, reason, begins)| SetAside { line, reason, begins };
     Ok(Json(Taken {
-        events: sent.counts.events,
-        set_aside: sent.counts.quarantined,
-        examples: sent.quarantined.into_iter().map(example).collect(),
+        events: outcome.counts.events,
+        set_aside: outcome.counts.quarantined,
+        examples: outcome.examples.into_iter().map(example).collect(),
+        unrecognised: outcome.tally.unsupported.into_iter().collect(),
     }))
+}
+
+async fn analyze(upload: &Upload, durability: Durability) -> Result<Outcome, Problem> {
+    let outcome = upload.submit(durability, &mut |_, _| ()).await?;
+    match parse_failure(&outcome) {
+        // Not 400, which syslog-ng retries forever.
+        Some(detail) => Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail)),
+        None => Ok(outcome),
+    }
+}
+
+/// Returns the cause if a request had records and none of them could be parsed.
+pub fn parse_failure(outcome: &Outcome) -> Option<String> {
+    let (line, reason, _) = outcome.examples.first().filter(|_| outcome.counts.events == 0)?;
+    let count = outcome.counts.quarantined;
+    Some(format!("no record could be parsed ({count} rejected); line {line}: {reason}"))
 }
 
 /// What records tell.
@@ -107,18 +125,17 @@ impl Shared {
     /// Has records judged, and tells what they are part of.
     async fn told(
         &self,
-        caller: &Caller,
-        records: &[u8],
+        upload: &Upload,
         wanted: impl Fn(&Record) -> bool,
     ) -> Result<Json<Told>, Problem> {
         let cluster = self.cluster()?;
-        let piece = self.desk.judge(cluster, &caller.name, records, Durability::Local).await?;
-        let mut found = cluster.found_in(&piece).await?;
+        let outcome = analyze(upload, Durability::Local).await?;
+        let mut found = cluster.found_in(&outcome.start).await?;
         found.retain(wanted);
         let threats: Vec<_> = found.iter().map(Record::threat).collect();
         Ok(Json(Told {
-            events: piece.sent.counts.events,
-            set_aside: piece.sent.counts.quarantined,
+            events: outcome.counts.events,
+            set_aside: outcome.counts.quarantined,
             threats: found.iter().map(ThreatView::from).collect(),
             incidents: group(&threats, &Names::default()).iter().map(incident_json).collect(),
         }))
@@ -136,14 +153,8 @@ impl Shared {
     responses((status = 200, description = "What they tell.", body = Told)),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn detect(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    records: Bytes,
-) -> Result<Json<Told>, Problem> {
-    let records = unpacked(&headers, records)?;
-    api.told(&caller, &records, |_| true).await
+pub async fn detect(State(api): State<Arc<Shared>>, upload: Upload) -> Result<Json<Told>, Problem> {
+    api.told(&upload, |_| true).await
 }
 
 /// Judge what accounts do
@@ -160,16 +171,13 @@ pub async fn detect(
 )]
 pub async fn behaviour(
     State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    records: Bytes,
+    upload: Upload,
 ) -> Result<Json<Told>, Problem> {
-    let records = unpacked(&headers, records)?;
     let is_behaviour = |record: &Record| {
         matches!(record.entity, Entity::User(_))
             || matches!(record.class, ThreatClass::InsiderMisuse | ThreatClass::Anomaly)
     };
-    api.told(&caller, &records, is_behaviour).await
+    api.told(&upload, is_behaviour).await
 }
 
 /// Judge network traffic
@@ -186,12 +194,9 @@ pub async fn behaviour(
 )]
 pub async fn network(
     State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    records: Bytes,
+    upload: Upload,
 ) -> Result<Json<Told>, Problem> {
-    let records = unpacked(&headers, records)?;
     let is_network =
         |record: &Record| matches!(record.entity, Entity::Host(_)) && !record.class.is_on_host();
-    api.told(&caller, &records, is_network).await
+    api.told(&upload, is_network).await
 }

@@ -1,8 +1,10 @@
 //! Where the API listens, how it is secured, and whose word counts about who somebody is.
 
 use crate::host::issuer::is_safe;
+use crate::timezone::Timezone;
 use regions::roles::Role;
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
@@ -27,6 +29,8 @@ pub struct Settings {
     pub key: Option<PathBuf>,
     /// Who else tells who somebody is.
     pub openid: Option<OpenId>,
+    /// For each API key by name, the zone of log timestamps that name none; UTC by default.
+    pub timezones: BTreeMap<String, Timezone>,
 }
 
 /// `[api.openid]`: an issuer that is believed about people and programs.
@@ -147,7 +151,8 @@ mod tests {
         let at = |listen: Option<&str>, tls: bool, node: &str| {
             let file = tls.then(|| PathBuf::from("a"));
             let listen = listen.map(Into::into);
-            let settings = Settings { listen, certificate: file.clone(), key: file, openid: None };
+            let settings =
+                Settings { listen, certificate: file.clone(), key: file, ..Settings::default() };
             settings.address(node).map(|at| at.map(|at| at.to_string()))
         };
         let own = |port: u16| Ok(Some(format!("127.0.0.1:{port}")));

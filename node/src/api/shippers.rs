@@ -1,23 +1,23 @@
-//! The doors that log shippers know: Splunk's HTTP Event Collector and Elasticsearch's bulk
-//! requests. What they bring is judged as any other log; wrappers around records are opened there.
+//! The ingest routes that log shippers already speak: Splunk's HTTP Event Collector and
+//! Elasticsearch's bulk API. The decoder opens the envelopes around their records.
+
+mod bulk;
+mod hec;
 
 use super::Shared;
-use super::limits::UNPACKED_BYTES;
+use super::logs::parse_failure;
 use super::problem::Problem;
+use super::upload::Upload;
+use crate::accounting::Reason;
 use crate::datapath::message::Durability;
-use axum::body::Bytes;
+use axum::Json;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
-use axum::http::header::{AUTHORIZATION, CONTENT_ENCODING, HeaderMap, HeaderValue};
+use axum::http::header::{AUTHORIZATION, HeaderMap, HeaderValue};
 use axum::response::{IntoResponse, Response};
-use axum::{Extension, Json};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use flate2::read::MultiGzDecoder;
-use regions::control_log::access::Caller;
 use serde::Serialize;
-use serde_json::{Map, Value, json};
-use std::io::Read as _;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
@@ -42,36 +42,6 @@ pub fn read_key(headers: &mut HeaderMap) {
     }
 }
 
-/// A body without its packing.
-pub fn unpacked(headers: &HeaderMap, body: Bytes) -> Result<Bytes, Problem> {
-    match headers.get(CONTENT_ENCODING).map(|encoding| encoding.to_str().unwrap_or("?")) {
-        None | Some("" | "identity") => Ok(body),
-        Some("gzip") => {
-            let mut text = Vec::new();
-            let mut packed = MultiGzDecoder::new(&*body).take(UNPACKED_BYTES as u64 + 1);
-            packed.read_to_end(&mut text).map_err(|error| {
-                Problem::new(StatusCode::BAD_REQUEST, format!("the body is no gzip: {error}"))
-            })?;
-            if text.len() > UNPACKED_BYTES {
-                let detail = format!("a body has at most {UNPACKED_BYTES} bytes once unpacked");
-                return Err(Problem::new(StatusCode::PAYLOAD_TOO_LARGE, detail));
-            }
-            Ok(text.into())
-        }
-        Some(other) => {
-            let detail = format!("{other:?} is not read here: send gzip, or none");
-            Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, detail))
-        }
-    }
-}
-
-impl Shared {
-    async fn shipped(&self, caller: &Caller, records: &[u8]) -> Result<(), Problem> {
-        self.desk.judge(self.cluster()?, &caller.name, records, Durability::Local).await?;
-        Ok(())
-    }
-}
-
 /// What Splunk answers.
 #[derive(Serialize, ToSchema)]
 pub struct Collected {
@@ -80,14 +50,6 @@ pub struct Collected {
     text: &'static str,
     /// The same as a number: 0 for success.
     code: u8,
-}
-
-fn refused(text: &str, code: u8, number: Option<usize>) -> Response {
-    let mut told = json!({ "text": text, "code": code });
-    if let Some(number) = number {
-        told["invalid-event-number"] = number.into();
-    }
-    (StatusCode::BAD_REQUEST, Json(told)).into_response()
 }
 
 /// Take events as Splunk's collector does
@@ -105,32 +67,29 @@ fn refused(text: &str, code: u8, number: Option<usize>) -> Response {
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn collect(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    body: Bytes,
+pub async fn collect(mut upload: Upload) -> Result<Response, Problem> {
+    let invalid = upload.convert(hec::to_lines).await?;
+    collect_records(&upload, invalid).await
+}
+
+async fn collect_records(
+    upload: &Upload,
+    invalid: Option<hec::Invalid>,
 ) -> Result<Response, Problem> {
-    let body = unpacked(&headers, body)?;
-    let mut records = Vec::with_capacity(body.len());
-    let events = serde_json::Deserializer::from_slice(&body).into_iter::<Map<String, Value>>();
-    for (number, event) in events.enumerate() {
-        let mut event = match event {
-            Ok(event) if event.contains_key("event") => event,
-            Ok(_) => return Ok(refused("Event field is required", 12, Some(number))),
-            Err(_) => return Ok(refused("Invalid data format", 6, Some(number))),
-        };
-        // By this member a reader knows what is around the event.
-        event.entry("sourcetype").or_insert_with(|| "".into());
-        // Writing to memory does not fail.
-        let _written = serde_json::to_writer(&mut records, &event).is_ok();
-        records.push(b'\n');
+    if upload.records.is_empty() && invalid.is_none() {
+        return Ok(hec::error(hec::NO_DATA, None, None));
     }
-    if records.is_empty() {
-        return Ok(refused("No data", 5, None));
+    let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
+    if let Some(hec::Invalid { count, code, number, reason }) = invalid {
+        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &reason);
+        if outcome.counts.events == 0 {
+            return Ok(hec::error(code, Some(number), Some(&reason)));
+        }
     }
-    api.shipped(&caller, &records).await?;
-    Ok(Json(Collected { text: "Success", code: 0 }).into_response())
+    Ok(match parse_failure(&outcome) {
+        Some(reason) => hec::error(hec::INVALID_FORMAT, Some(0), Some(&reason)),
+        None => Json(Collected { text: "Success", code: 0 }).into_response(),
+    })
 }
 
 /// The same at the collector's short address
@@ -145,13 +104,8 @@ pub async fn collect(
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn collect_too(
-    api: State<Arc<Shared>>,
-    caller: Extension<Caller>,
-    headers: HeaderMap,
-    body: Bytes,
-) -> Result<Response, Problem> {
-    collect(api, caller, headers, body).await
+pub async fn collect_too(upload: Upload) -> Result<Response, Problem> {
+    collect(upload).await
 }
 
 /// Take lines as Splunk's collector does
@@ -166,18 +120,8 @@ pub async fn collect_too(
     ),
     extensions(("x-permission" = json!("events:write"))),
 )]
-pub async fn collect_lines(
-    State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    body: Bytes,
-) -> Result<Response, Problem> {
-    let body = unpacked(&headers, body)?;
-    if body.is_empty() {
-        return Ok(refused("No data", 5, None));
-    }
-    api.shipped(&caller, &body).await?;
-    Ok(Json(Collected { text: "Success", code: 0 }).into_response())
+pub async fn collect_lines(upload: Upload) -> Result<Response, Problem> {
+    collect_records(&upload, None).await
 }
 
 /// Whether events are collected
@@ -201,7 +145,7 @@ pub struct Indexed {
     errors: bool,
     /// What became of each.
     #[schema(value_type = Vec<Object>)]
-    items: Vec<Value>,
+    items: Vec<bulk::Item>,
 }
 
 /// Take documents as Elasticsearch does
@@ -218,44 +162,26 @@ pub struct Indexed {
 )]
 pub async fn take_documents(
     State(api): State<Arc<Shared>>,
-    Extension(caller): Extension<Caller>,
-    headers: HeaderMap,
-    body: Bytes,
+    mut upload: Upload,
 ) -> Result<Json<Indexed>, Problem> {
-    let (body, begun) = (unpacked(&headers, body)?, api.clock.now());
-    let (mut records, mut items, mut errors) = (Vec::with_capacity(body.len()), Vec::new(), false);
-    let mut lines = body.split(|byte| *byte == b'\n').filter(|line| !line.trim_ascii().is_empty());
-    while let Some(line) = lines.next() {
-        let action: Option<Map<String, Value>> = serde_json::from_slice(line).ok();
-        let name = action.and_then(|action| action.into_iter().next()).map(|(name, _)| name);
-        let name = match name.as_deref() {
-            Some(name @ ("index" | "create")) => name.to_owned(),
-            _ => {
-                let text = String::from_utf8_lossy(&line[..line.len().min(80)]).into_owned();
-                let detail = format!("{text:?} is not index or create, before a document");
-                return Err(Problem::new(StatusCode::BAD_REQUEST, detail));
-            }
-        };
-        let document = lines.next().unwrap_or_default().trim_ascii();
-        let is_object = serde_json::from_slice::<Map<String, Value>>(document).is_ok();
-        let told = match is_object {
-            true => json!({ "status": 201, "result": "created" }),
-            false => json!({ "status": 400, "error": {
-                "type": "document_parsing_exception", "reason": "it is no JSON object"
-            }}),
-        };
-        if is_object {
-            records.extend_from_slice(document);
-            records.push(b'\n');
+    let started = api.clock.now();
+    let actions = upload.convert(bulk::to_lines).await?;
+    let bulk::Actions { mut items, ids } =
+        actions.map_err(|detail| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, detail)))?;
+    upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
+    let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
+    let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
+    let mut on_rejection = |line: u64, error: &intake::Error| {
+        if let Some(item) = items.get_mut(line as usize - 1) {
+            item.error = Some(error.to_string());
         }
-        errors |= !is_object;
-        items.push(json!({ name: told }));
+    };
+    upload.submit(Durability::Local, &mut on_rejection).await?;
+    if let Some(example) = example {
+        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &example);
     }
-    if !records.is_empty() {
-        api.shipped(&caller, &records).await?;
-    }
-    let took = api.clock.now().saturating_sub(begun).as_millis() as u64;
-    Ok(Json(Indexed { took, errors, items }))
+    let took = api.clock.now().saturating_sub(started).as_millis() as u64;
+    Ok(Json(Indexed { took, errors: items.iter().any(|item| item.error.is_some()), items }))
 }
 
 /// The same for an index that the path names
@@ -271,11 +197,9 @@ pub async fn take_documents(
 pub async fn take_documents_of(
     api: State<Arc<Shared>>,
     Path(_): Path<String>,
-    caller: Extension<Caller>,
-    headers: HeaderMap,
-    body: Bytes,
+    upload: Upload,
 ) -> Result<Json<Indexed>, Problem> {
-    take_documents(api, caller, headers, body).await
+    take_documents(api, upload).await
 }
 
 /// Whether documents are taken

@@ -14,8 +14,12 @@ use super::limits::{
 use super::message::{self, Appended, DataResponse, Durability, Share, decode_told, encode_part};
 use super::split::{Portion, Route, messages, parts, split};
 use super::view::{ClusterView, Owner};
+use crate::accounting::{IngestStats, Tally};
+use crate::recognition::Kinds;
 use crate::traces::{Followed, Step, Traces};
+use actors::detection::current::Current;
 use cluster::fabric::{Fabric, Lane};
+use detection::rules::RuleSet;
 use intake::{Checkpoint, Decoder, Options};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex};
@@ -35,6 +39,10 @@ pub struct Ingest {
     pub view: Arc<dyn ClusterView>,
     /// Where spans go.
     pub traces: Traces,
+    /// The counters of received records.
+    pub stats: Arc<IngestStats>,
+    /// The rules, which decide whether a program's records are supported.
+    pub rules: Arc<dyn Current<RuleSet>>,
     /// Room for messages that an owner has not answered yet.
     pub under_way: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
 }
@@ -60,6 +68,8 @@ struct Decoded {
     batches: Vec<(EventBatch, u64)>,
     /// From [`APPEND_WEIGHT`] on the rest is left.
     weight: usize,
+    /// The decoder's rejections, which may reach beyond the last batch.
+    rejections: Vec<(u64, intake::Error)>,
 }
 
 impl Decoded {
@@ -70,6 +80,7 @@ impl Decoded {
             Some(at) => Decoder::resume(options, at),
             None => Decoder::new(SourceId::default(), options),
         };
+        decoder.list_rejections();
         decoder.push(bytes);
         if last {
             decoder.finish();
@@ -86,7 +97,24 @@ impl Decoded {
             batches.push((batch, start));
             start = end;
         }
-        Self { decoder, batches, weight }
+        let rejections = decoder.take_rejections();
+        Self { decoder, batches, weight, rejections }
+    }
+
+    /// Counts the records of the batches. The sender repeats those behind the last batch.
+    fn tally(&self, rules: &RuleSet) -> Tally {
+        let (mut tally, mut kinds, mut events) = (Tally::default(), Kinds::default(), 0);
+        let counts = self.decoder.counts();
+        let behind = counts.quarantined - self.decoder.checkpoint().counts.quarantined;
+        for (_, error) in &self.rejections[..self.rejections.len() - behind as usize] {
+            tally.reject(error.into(), 1, || error.to_string());
+        }
+        for (batch, _) in &self.batches {
+            kinds.observe(batch);
+            events += batch.events.len() as u64;
+        }
+        tally.set_events(events, &kinds, rules);
+        tally
     }
 }
 
@@ -106,7 +134,13 @@ pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(
 
 impl Ingest {
     /// Decodes bytes, has their events judged, and returns up to where everything has a verdict.
-    pub async fn append(self: &Arc<Self>, append: Append, bytes: &[u8]) -> DataResponse {
+    /// The records are counted under the name `sender`.
+    pub async fn append(
+        self: &Arc<Self>,
+        sender: &str,
+        append: Append,
+        bytes: &[u8],
+    ) -> DataResponse {
         let Append { source, durability, options, at, last } = append;
         if let Err(reason) = check_names([&source].into_iter()) {
             return DataResponse::Refused(reason);
@@ -116,19 +150,36 @@ impl Ingest {
                 "at most {APPEND_BYTES} bytes are taken at once"
             ));
         }
-        let begun = self.traces.begin();
-        let Decoded { decoder, batches, weight } = Decoded::of(options, at.as_deref(), bytes, last);
-        let judging = Judging::new(self, &source, durability);
-        let in_time = timeout(APPEND_TIME, judging.all(&batches)).await.is_ok();
-        judging.trace(begun);
-        if !in_time {
-            return DataResponse::Appended(Box::new(waiting(at.map(|at| *at), judging.reasons())));
-        }
-        let mut appended = appended(&decoder, judging.judged());
+        let decoded = Decoded::of(options, at.as_deref(), bytes, last);
+        let judged_by = match self.analyze(&source, durability, &decoded.batches).await {
+            Ok(judged_by) => judged_by,
+            Err(reason) => {
+                return DataResponse::Appended(Box::new(waiting(at.map(|at| *at), reason)));
+            }
+        };
+        self.stats.record(sender, &decoded.tally(&self.rules.now()));
+        let mut appended = appended(&decoded.decoder, judged_by);
         // Without a word the last bytes of a source would count as done.
         let more = || "the rest has to be asked for again".into();
-        appended.waits = (weight >= APPEND_WEIGHT).then(more);
+        appended.waits = (decoded.weight >= APPEND_WEIGHT).then(more);
         DataResponse::Appended(Box::new(appended))
+    }
+
+    /// Sends batches to the owners of their events, and returns the number of events by owner.
+    ///
+    /// # Errors
+    /// The reason why not all events have a verdict after [`APPEND_TIME`].
+    pub async fn analyze(
+        self: &Arc<Self>,
+        source: &Text,
+        durability: Durability,
+        batches: &[(EventBatch, u64)],
+    ) -> Result<BTreeMap<u64, u64>, String> {
+        let begun = self.traces.begin();
+        let judging = Judging::new(self, source, durability);
+        let in_time = timeout(APPEND_TIME, judging.all(batches)).await.is_ok();
+        judging.trace(begun);
+        if in_time { Ok(judging.judged()) } else { Err(judging.reasons()) }
     }
 
     /// The room for messages to a node.

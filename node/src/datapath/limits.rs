@@ -63,6 +63,10 @@ pub const APPENDS: usize = 32;
 /// after which a connection is given up.
 pub const APPEND_TIME: Duration = Duration::from_secs(3);
 
+/// Attempts of [`APPEND_TIME`] each before pushed records are refused: time to replace a failed
+/// owner several times over.
+pub const ANALYZE_ATTEMPTS: usize = 7;
+
 /// Pause before a part is offered again whose owner did not take it.
 pub const AGAIN: Duration = Duration::from_millis(100);
 

@@ -2,6 +2,7 @@
 
 use super::events;
 use super::limits::{PART_EVENTS, SHOWN};
+use super::registers::Register;
 use super::split::Portion;
 use crate::explanation::Explained;
 use crate::framing;
@@ -135,6 +136,13 @@ pub enum DataRequest {
         /// Each source, with how many bytes are its events.
         sources: Vec<(Text, u32)>,
     },
+    /// Reads the node's copy of some [registers](super::registers). Between nodes.
+    ReadRegisters {
+        /// The start of their names.
+        prefix: String,
+    },
+    /// Stores a register. Between nodes.
+    WriteRegister(Register),
 }
 
 /// Records of one source among those of others.
@@ -249,6 +257,8 @@ pub enum DataResponse {
     Hidden(BTreeMap<ExceptionId, Hidden>),
     /// All of each source is acknowledged.
     Together(Vec<Appended>),
+    /// The node's copy of some registers.
+    Registers(Vec<Register>),
 }
 
 /// What became of bytes.

@@ -1,13 +1,16 @@
 //! A node that follows logs by itself: it hands them to the cluster under its own certificate.
 
 use super::{Error, Feeding, Settings};
+use crate::accounting::IngestStats;
 use crate::datapath::message::Durability;
 use crate::host::clock::date;
 use crate::host::sent::Notes;
 use crate::host::{Clock as _, Place, Problem, SystemClock, followed};
 use crate::operations::Cluster;
+use crate::timezone::Timezone;
 use actors::service::Service;
 use cluster::fabric::Fabric;
+use futures_util::future::join_all;
 use intake::Options;
 use std::path::PathBuf;
 use std::pin::pin;
@@ -31,8 +34,12 @@ pub struct Followed {
     pub address: String,
     /// The folder in which it notes how far logs are.
     pub notes: PathBuf,
-    /// Files and folders.
-    pub paths: Vec<PathBuf>,
+    /// Files and directories, each with the zone of timestamps that name none.
+    pub paths: Vec<(PathBuf, Timezone)>,
+    /// Its name in metrics and warnings.
+    pub source: String,
+    /// Where logs that cannot be read are reported.
+    pub stats: Arc<IngestStats>,
     /// What is promised before a position is noted.
     pub durability: Durability,
 }
@@ -43,36 +50,50 @@ impl Followed {
         Service::new("logs", move |_| {
             let all = self.clone();
             Box::pin(async move {
-                if all.paths.is_empty() {
-                    return std::future::pending().await;
-                }
-                loop {
-                    if let Err(error) = all.follow().await {
-                        tracing::warn!("logs are not followed: {error}");
+                let mut zones: Vec<&Timezone> = Vec::new();
+                for (_, zone) in &all.paths {
+                    if !zones.contains(&zone) {
+                        zones.push(zone);
                     }
-                    sleep(AGAIN).await;
                 }
+                join_all(zones.into_iter().map(|zone| all.follow_forever(zone))).await;
+                // There are no logs to follow.
+                std::future::pending().await
             })
         })
     }
 
-    /// The logs that are there, and what keeps others from being followed.
-    fn logs(&self) -> (Vec<Place>, Vec<Problem>) {
-        let (found, _rotated) = followed(&self.paths);
+    async fn follow_forever(&self, zone: &Timezone) {
+        loop {
+            if let Err(error) = self.follow(zone).await {
+                self.stats.record_error(&self.source, &format!("logs are not followed: {error}"));
+            }
+            sleep(AGAIN).await;
+        }
+    }
+
+    /// Returns the existing logs of a time zone, and the reasons why others cannot be followed.
+    fn logs(&self, zone: &Timezone) -> (Vec<Place>, Vec<Problem>) {
+        let paths = self.paths.iter().filter(|(_, of)| of == zone).map(|(path, _)| path.clone());
+        let (found, _rotated) = followed(&paths.collect::<Vec<_>>());
         (found.inputs.into_iter().map(|input| input.place).collect(), found.problems)
     }
 
-    /// Follows the logs that are there, until others come.
-    async fn follow(&self) -> Result<(), Error> {
-        let (places, problems) = self.logs();
+    /// Follows the existing logs of a time zone, until others appear or its offset changes.
+    async fn follow(&self, zone: &Timezone) -> Result<(), Error> {
+        let (places, problems) = self.logs(zone);
         for problem in problems {
             tracing::warn!("not followed: {problem}");
+            self.stats.record_error(&self.source, &format!("not followed: {problem}"));
         }
         for place in &places {
             tracing::info!(target: "logs", "following {place}");
         }
-        let mut options = Options::default();
-        date(&mut options, SystemClock::start().wall());
+        let clock = SystemClock::start();
+        let offset = zone.offset_at(clock.wall());
+        let mut options = Options { utc_offset_seconds: offset, ..Options::default() };
+        date(&mut options, clock.wall());
+        let (stats, source) = (Arc::clone(&self.stats), self.source.clone());
         let settings = Settings {
             to: Some(self.address.clone()),
             durability: self.durability,
@@ -82,7 +103,10 @@ impl Followed {
             follow: true,
             one_by_one: false,
             patience: PATIENCE,
-            tell: Box::new(|what| tracing::warn!("{what}")),
+            tell: Box::new(move |problem| {
+                tracing::warn!("{problem}");
+                stats.record_error(&source, problem);
+            }),
         };
         let cluster = Cluster::of(Arc::clone(&self.fabric), vec![self.address.clone()]);
         let (stop, stopped) = watch::channel(false);
@@ -93,7 +117,8 @@ impl Followed {
                 done = &mut feeding => return done.map(drop),
                 () = sleep(AGAIN) => {}
             }
-            if self.logs().0.iter().any(|place| !places.contains(place)) {
+            let has_new = self.logs(zone).0.iter().any(|place| !places.contains(place));
+            if has_new || zone.offset_at(clock.wall()) != offset {
                 stop.send_replace(true);
             }
         }

@@ -2,14 +2,16 @@
 
 use crate::nats::Settings;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
 use futures_util::StreamExt as _;
-use futures_util::stream::ReadyChunks;
+use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// Messages that are judged together, and that one request asks for.
-const MESSAGES: usize = 2_000;
+/// Messages that are analyzed together. A consumer allows 1,000 unacknowledged ones by default.
+const MESSAGES: usize = 1_000;
 
 /// Bytes of them.
 const BYTES: usize = 8 << 20;
@@ -21,6 +23,12 @@ const HEARTBEAT: Duration = Duration::from_secs(3);
 /// After so long without a word the request is lost, with the server that had it.
 const SILENCE: Duration = Duration::from_secs(8);
 
+/// How long the server may take to confirm acknowledgements.
+const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// JetStream's error code for a message that is not in the stream.
+const NO_MESSAGE_FOUND: u64 = 10_037;
+
 /// After so long without a word of it, a message is handed to somebody else: an owner that failed
 /// is replaced several times over.
 const PATIENCE: Duration = Duration::from_secs(60);
@@ -28,12 +36,13 @@ const PATIENCE: Duration = Duration::from_secs(60);
 /// A place in a stream that NATS remembers.
 pub struct Consumer {
     client: Client,
+    stream: String,
     /// Where requests for messages go, and where messages come.
     next: String,
     inbox: String,
-    messages: ReadyChunks<Subscriber>,
-    /// Messages that may still come for the last request.
-    open: usize,
+    messages: Subscriber,
+    /// Pull requests so far. Each has its own reply subject, so a late status cannot end the next.
+    pulls: u64,
 }
 
 impl Consumer {
@@ -66,94 +75,183 @@ impl Consumer {
             ask(&client, make, Some(&wanted)).await?;
         }
         let inbox = client.new_inbox();
-        let messages = client.subscribe(inbox.clone()).await.map_err(|error| error.to_string())?;
+        let messages = client.subscribe(format!("{inbox}.*")).await.map_err(|e| e.to_string())?;
         let next = format!("$JS.API.CONSUMER.MSG.NEXT.{stream}.{consumer}");
-        Ok(Self { client, next, inbox, messages: messages.ready_chunks(MESSAGES), open: 0 })
+        Ok(Self { client, stream: stream.clone(), next, inbox, messages, pulls: 0 })
     }
 
-    /// The next messages, once there are some.
+    /// Waits for the next messages.
+    ///
+    /// No pull request stays open afterwards. Otherwise messages would wait here unnoticed while
+    /// the caller is busy, and the server would deliver them a second time.
     ///
     /// # Errors
     /// Why there are no more on this connection; those that were not acknowledged come again.
     pub async fn next(&mut self) -> Result<Vec<Message>, String> {
+        let available = json!({ "batch": MESSAGES, "max_bytes": BYTES, "no_wait": true });
+        // Without `max_bytes`, so that a larger message cannot block the stream.
+        let first = json!({
+            "batch": 1, "expires": WAITS.as_nanos() as u64,
+            "idle_heartbeat": HEARTBEAT.as_nanos() as u64,
+        });
         loop {
-            if self.open == 0 {
-                self.ask().await?;
-            }
-            let Ok(came) = timeout(SILENCE, self.messages.next()).await else {
-                self.open = 0;
-                continue;
-            };
-            let mut messages = Vec::new();
-            for message in came.ok_or("the connection has ended")? {
-                match message.status {
-                    None | Some(StatusCode::OK) => {
-                        self.open = self.open.saturating_sub(1);
-                        messages.push(Message { client: self.client.clone(), message });
-                    }
-                    Some(StatusCode::IDLE_HEARTBEAT) => {}
-                    Some(StatusCode::NOT_FOUND | StatusCode::TIMEOUT) => self.open = 0,
-                    Some(other) => {
-                        let why = message.description.map(|why| why.to_string());
-                        return Err(why.unwrap_or_else(|| format!("status {other}")));
-                    }
+            for (request, count) in [(&available, MESSAGES), (&first, 1)] {
+                let mut messages = Vec::new();
+                let result = self.pull(request, count, &mut messages).await;
+                if !messages.is_empty() {
+                    return Ok(messages);
                 }
-            }
-            if !messages.is_empty() {
-                return Ok(messages);
+                result?;
             }
         }
     }
 
-    async fn ask(&mut self) -> Result<(), String> {
-        let wanted = json!({
-            "batch": MESSAGES, "max_bytes": BYTES, "expires": WAITS.as_nanos() as u64,
-            "idle_heartbeat": HEARTBEAT.as_nanos() as u64,
-        });
-        let (next, inbox) = (self.next.clone(), self.inbox.clone());
-        let sent = self.client.publish_with_reply(next, inbox, wanted.to_string().into()).await;
-        self.open = MESSAGES;
-        sent.map_err(|error| error.to_string())
+    async fn pull(
+        &mut self,
+        request: &Value,
+        count: usize,
+        messages: &mut Vec<Message>,
+    ) -> Result<(), String> {
+        self.pulls += 1;
+        let (reply, body) = (format!("{}.{}", self.inbox, self.pulls), request.to_string());
+        let sent = self.client.publish_with_reply(self.next.clone(), reply.clone(), body.into());
+        sent.await.map_err(|error| error.to_string())?;
+        while messages.len() < count {
+            let Ok(message) = timeout(SILENCE, self.messages.next()).await else { break };
+            let message = message.ok_or("the connection has ended")?;
+            let description = message.description.as_deref().unwrap_or_default();
+            match message.status {
+                None | Some(StatusCode::OK) => messages.push(Message(message)),
+                Some(_) if message.subject.as_str() != reply => {}
+                Some(StatusCode::IDLE_HEARTBEAT) => {}
+                Some(StatusCode::NOT_FOUND | StatusCode::TIMEOUT) => break,
+                // Status 409 also marks the regular end of a batch.
+                Some(_) if description.contains("MaxBytes") => break,
+                Some(status) => return Err(format!("status {status} {description}")),
+            }
+        }
+        Ok(())
+    }
+
+    /// Reads a message from the stream, or returns `None` if the stream no longer has it.
+    ///
+    /// # Errors
+    /// When the server refuses or does not answer.
+    pub async fn get(&self, sequence: u64) -> Result<Option<Vec<u8>>, String> {
+        let subject = format!("$JS.API.STREAM.MSG.GET.{}", self.stream);
+        let response = request(&self.client, subject, Some(&json!({ "seq": sequence }))).await?;
+        if response["error"]["err_code"] == NO_MESSAGE_FOUND {
+            return Ok(None);
+        }
+        let response = check(response)?;
+        let data = response["message"]["data"].as_str().unwrap_or_default();
+        STANDARD.decode(data).map(Some).map_err(|error| error.to_string())
+    }
+
+    /// Asks the server not to redeliver messages yet.
+    pub async fn extend(&self, messages: &[Message]) {
+        self.reply(messages, "+WPI").await;
+    }
+
+    /// Acknowledges messages, and returns whether the server has confirmed that.
+    pub async fn acknowledge(&self, messages: &[Message]) -> bool {
+        let Some((Message(last), others)) = messages.split_last() else { return true };
+        self.reply(others, "+ACK").await;
+        // The server handles them in order, so its reply to the last one covers all.
+        let Some(subject) = last.reply.clone() else { return true };
+        let confirmed = timeout(CONFIRM_TIMEOUT, self.client.request(subject, "+ACK".into()));
+        matches!(confirmed.await, Ok(Ok(_)))
+    }
+
+    async fn reply(&self, messages: &[Message], verb: &'static str) {
+        for subject in messages.iter().filter_map(|message| message.0.reply.clone()) {
+            // If it is lost, the server redelivers the message.
+            let _ = self.client.publish(subject, verb.into()).await;
+        }
     }
 }
 
-/// Asks JetStream for something.
-async fn ask(client: &Client, what: String, with: Option<&Value>) -> Result<Value, String> {
-    let payload = with.map(ToString::to_string).unwrap_or_default();
-    let answer = client.request(what, payload.into()).await.map_err(|error| error.to_string())?;
-    let answer: Value =
-        serde_json::from_slice(&answer.payload).map_err(|error| error.to_string())?;
-    match answer["error"]["description"].as_str() {
-        Some(why) => Err(why.to_owned()),
-        None => Ok(answer),
+/// Calls JetStream's API, and turns an error response into an error.
+async fn ask(client: &Client, subject: String, body: Option<&Value>) -> Result<Value, String> {
+    check(request(client, subject, body).await?)
+}
+
+async fn request(client: &Client, subject: String, body: Option<&Value>) -> Result<Value, String> {
+    let payload = body.map(ToString::to_string).unwrap_or_default();
+    let reply = client.request(subject, payload.into()).await.map_err(|error| error.to_string())?;
+    serde_json::from_slice(&reply.payload).map_err(|error| error.to_string())
+}
+
+fn check(response: Value) -> Result<Value, String> {
+    match response["error"]["description"].as_str() {
+        Some(description) => Err(description.to_owned()),
+        None => Ok(response),
+    }
+}
+
+/// Identifies a message across deliveries.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(from = "(u64, u64)", into = "(u64, u64)")]
+pub struct MessageId {
+    /// Its sequence number in the stream.
+    pub sequence: u64,
+    /// When it was stored. A stream that is created again reuses sequence numbers.
+    nanos: u64,
+}
+
+impl From<(u64, u64)> for MessageId {
+    fn from((sequence, nanos): (u64, u64)) -> Self {
+        Self { sequence, nanos }
+    }
+}
+
+impl From<MessageId> for (u64, u64) {
+    fn from(id: MessageId) -> Self {
+        (id.sequence, id.nanos)
     }
 }
 
 /// A message that waits for its acknowledgement.
-pub struct Message {
-    client: Client,
-    message: async_nats::Message,
-}
+pub struct Message(async_nats::Message);
 
 impl Message {
-    /// What it holds.
+    /// Returns its content.
     pub fn payload(&self) -> &[u8] {
-        &self.message.payload
+        &self.0.payload
     }
 
-    /// Says that it is not forgotten.
-    pub async fn still_working(&self) {
-        self.tell("+WPI").await;
+    /// Returns its identity.
+    pub fn id(&self) -> MessageId {
+        self.delivery().unwrap_or_default().1
     }
 
-    /// Says that it is done. Where that gets lost, it comes again.
-    pub async fn acknowledge(self) {
-        self.tell("+ACK").await;
+    /// Returns whether the server has delivered it before.
+    pub fn is_redelivered(&self) -> bool {
+        self.delivery().is_some_and(|(count, _)| count > 1)
     }
 
-    async fn tell(&self, word: &'static str) {
-        if let Some(reply) = self.message.reply.clone() {
-            let _ = self.client.publish(reply, word.into()).await;
+    fn delivery(&self) -> Option<(u64, MessageId)> {
+        parse_ack_subject(self.0.reply.as_ref()?.as_str())
+    }
+}
+
+/// Returns the delivery count and the id in `$JS.ACK.stream.consumer.count.sequence.n.time.n`.
+/// Newer servers may put a domain and an account before the stream, and more tokens at the end.
+fn parse_ack_subject(subject: &str) -> Option<(u64, MessageId)> {
+    let tokens: Vec<&str> = subject.split('.').collect();
+    let first = if tokens.len() == 9 { 4 } else { 6 };
+    let number = |index: usize| tokens.get(first + index)?.parse().ok();
+    Some((number(0)?, MessageId { sequence: number(1)?, nanos: number(3)? }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn both_forms_of_the_ack_subject_are_parsed() {
+        for subject in ["$JS.ACK.logs.c.2.17.40.999.0", "$JS.ACK._.HASH.logs.c.2.17.40.999.0.x"] {
+            assert_eq!(parse_ack_subject(subject), Some((2, (17, 999).into())));
         }
     }
 }

@@ -1,6 +1,7 @@
 //! The configuration of a node and of an operator, as TOML.
 
 use crate::api::Settings;
+use crate::timezone::Timezone;
 use crate::{nats, syslog, traces};
 use cluster::consensus::Profile;
 use cluster::fabric::Identity;
@@ -84,6 +85,9 @@ pub struct NodeConfig {
 pub struct Logs {
     /// A file, or a folder of files.
     pub path: PathBuf,
+    /// The zone of timestamps that name none; UTC by default.
+    #[serde(default)]
+    pub timezone: Timezone,
 }
 
 /// How a node judges events.

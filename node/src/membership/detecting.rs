@@ -15,7 +15,6 @@ use crate::host::output::{Output, checkpoint_name};
 use crate::host::performing::Machine;
 use crate::host::usage;
 use crate::nats::Nats;
-use crate::operations::Cluster;
 use crate::recorder::{self, Bundles};
 use crate::renewal::Renewal;
 use crate::responding::{self, Responses};
@@ -138,10 +137,8 @@ fn edge(
     sinks: &Arc<Sinks>,
     responses: &Arc<Responses>,
 ) -> [Service; EDGE.len()] {
-    let here = vec![running.member.me().address.clone()];
-    let cluster = Cluster::of(Arc::clone(&running.fabric), here);
-    let nats = Nats { cluster: cluster.clone(), streams: config.nats.clone() };
-    let syslog = Syslog { cluster, listeners: config.syslog.clone() };
+    let nats = Nats { gateway: Arc::clone(&running.gateway), streams: config.nats.clone() };
+    let syslog = Syslog { gateway: Arc::clone(&running.gateway), listeners: config.syslog.clone() };
     let (api, syslog, nats) = (running.api.service(), syslog.service(), nats.service());
     let [runs, selector] = responses.services();
     [api, sinks.service(), syslog, nats, runs, selector]
@@ -150,6 +147,7 @@ fn edge(
 fn health(config: &NodeConfig, running: &Running) -> Health {
     running.monitor.register_weak(running.member.replication());
     running.monitor.register_weak(&running.events);
+    running.monitor.register_weak(running.data.stats());
     running.monitor.register_weak(&running.models);
     Health {
         monitor: Arc::clone(&running.monitor),
@@ -226,7 +224,9 @@ fn logs(config: &NodeConfig, running: &Running) -> Followed {
         fabric: Arc::clone(&running.fabric),
         address: running.member.me().address.clone(),
         notes: config.data.join("sent"),
-        paths: config.logs.iter().map(|logs| logs.path.clone()).collect(),
+        paths: config.logs.iter().map(|logs| (logs.path.clone(), logs.timezone.clone())).collect(),
+        source: format!("logs:{}", config.name),
+        stats: Arc::clone(running.data.stats()),
         durability: Durability::Region,
     }
 }

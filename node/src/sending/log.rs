@@ -58,6 +58,8 @@ pub struct Log {
     pub sent: Sent,
     /// What its records without a typed body are.
     pub kinds: Kinds,
+    /// Records too long for any request since the caller last reset this. No node counts them.
+    pub skipped: u64,
     options: Options,
     /// Bytes behind what was acknowledged; of a record that is passed over its last ones.
     held: Vec<u8>,
@@ -78,7 +80,7 @@ impl Log {
         let ahead = decoder(&options, sent.at.as_ref());
         let (held, ends, kinds) = (Vec::new(), VecDeque::new(), Kinds::default());
         let (passing, ended, start) = (false, false, sent.offset());
-        Self { source, sent, kinds, options, held, ahead, ends, passing, ended, start }
+        Self { source, sent, kinds, skipped: 0, options, held, ahead, ends, passing, ended, start }
     }
 
     /// Whether more of it should be read before it is sent on.
@@ -183,6 +185,7 @@ impl Log {
             (self.sent.counts, self.sent.at) = (at.counts, Some(at));
             self.held.clear();
             self.passing = false;
+            self.skipped += 1;
         }
     }
 

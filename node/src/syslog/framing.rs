@@ -57,14 +57,14 @@ impl Framing {
         lines
     }
 
-    /// The last message, which nothing has to follow.
-    pub fn end(&mut self) -> Vec<u8> {
+    /// Returns the last message, which needs no line feed, or `None` if it is truncated.
+    pub fn end(&mut self) -> Option<Vec<u8>> {
         let (rest, mut lines) = (std::mem::take(&mut self.rest), Vec::new());
-        // One of which a part is missing is none.
-        if self.skips == Skips::Nothing && length(&rest).is_none() {
-            line(&rest, &mut lines);
+        if length(&rest).is_some() {
+            return None;
         }
-        lines
+        line(&rest, &mut lines);
+        Some(lines)
     }
 
     /// How many messages were too long since this was asked last.
@@ -150,7 +150,7 @@ mod tests {
                 lines.extend(framing.push(now.as_bytes()));
                 rest = later;
             }
-            lines.extend(framing.end());
+            lines.extend(framing.end().unwrap());
             assert_eq!(String::from_utf8(lines).unwrap(), whole);
             assert_eq!(framing.too_long(), 2);
         }
@@ -160,6 +160,6 @@ mod tests {
     fn a_part_of_a_counted_message_is_none() {
         let mut framing = Framing::default();
         assert!(framing.push(b"20 <13>half").is_empty());
-        assert!(framing.end().is_empty());
+        assert_eq!(framing.end(), None);
     }
 }

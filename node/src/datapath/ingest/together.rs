@@ -22,6 +22,7 @@ impl Ingest {
     /// Decodes the records of all sources, and has their events judged.
     pub async fn append_together(
         self: &Arc<Self>,
+        sender: &str,
         durability: Durability,
         pieces: Vec<Piece>,
         bytes: &[u8],
@@ -36,9 +37,11 @@ impl Ingest {
             Ok(Err(reason)) => return DataResponse::Waits(reason),
             Err(_) => return DataResponse::Waits("owners have not answered yet".into()),
         };
+        let rules = self.rules.now();
         let told = all.iter().zip(judged).map(|((source, it), judged_by)| {
             let followed = Followed::of(source, it.decoder.checkpoint().offset);
             self.traces.end(begun, Step::Ingest, followed, judged_by.values().sum(), None);
+            self.stats.record(sender, &it.tally(&rules));
             appended(&it.decoder, judged_by)
         });
         DataResponse::Together(told.collect())

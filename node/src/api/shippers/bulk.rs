@@ -1,0 +1,75 @@
+//! The bodies and response items of Elasticsearch's bulk API.
+
+use serde::ser::SerializeMap as _;
+use serde::{Serialize, Serializer};
+use serde_json::{Map, Value, json};
+
+/// Documents of one request. Each has an item in the response, which must stay within bounds.
+const MAX_DOCUMENTS: usize = 1_000_000;
+
+/// The result for one document.
+pub struct Item {
+    action: &'static str,
+    pub error: Option<String>,
+}
+
+impl Serialize for Item {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        let result = match &self.error {
+            None => json!({ "status": 201, "result": "created" }),
+            Some(reason) => json!({
+                "status": 400, "error": { "type": "document_parsing_exception", "reason": reason },
+            }),
+        };
+        let mut item = serializer.serialize_map(Some(1))?;
+        item.serialize_entry(self.action, &result)?;
+        item.end()
+    }
+}
+
+/// The actions of a request.
+pub struct Actions {
+    /// One item for each action. The document of item `n` is on line `n + 1` of the records.
+    pub items: Vec<Item>,
+    /// A hash of the ids of all documents, if each has one. It serves as an idempotency key.
+    pub ids: Option<blake3::Hash>,
+}
+
+/// Converts a bulk body to JSON lines, in which a rejected document leaves a blank line.
+pub fn to_lines(body: &[u8]) -> (Vec<u8>, Result<Actions, String>) {
+    let mut records = Vec::with_capacity(body.len());
+    let actions = read_actions(&String::from_utf8_lossy(body), &mut records);
+    (records, actions)
+}
+
+fn read_actions(body: &str, records: &mut Vec<u8>) -> Result<Actions, String> {
+    let (mut items, mut ids) = (Vec::new(), Some(blake3::Hasher::new()));
+    let mut lines = body.lines().map(str::trim).filter(|line| !line.is_empty());
+    while let Some(line) = lines.next() {
+        if items.len() == MAX_DOCUMENTS {
+            return Err(format!("more than {MAX_DOCUMENTS} documents: send smaller batches"));
+        }
+        let object: Map<String, Value> = serde_json::from_str(line).unwrap_or_default();
+        let action = ["index", "create", "update", "delete"].into_iter();
+        let Some((action, metadata)) = action.filter_map(|it| Some((it, object.get(it)?))).next()
+        else {
+            return Err(format!("expected an index or create action, found `{line:.80}`"));
+        };
+        ids = ids.zip(metadata.get("_id")).map(|(mut hasher, id)| {
+            hasher.update(id.to_string().as_bytes()).update(b"\n");
+            hasher
+        });
+        let document = if action == "delete" { "" } else { lines.next().unwrap_or_default() };
+        let error = if matches!(action, "update" | "delete") {
+            Some(format!("{action} is not supported: use index or create"))
+        } else if serde_json::from_str::<Map<String, Value>>(document).is_err() {
+            Some("the document is not a JSON object".to_owned())
+        } else {
+            records.extend_from_slice(document.as_bytes());
+            None
+        };
+        records.push(b'\n');
+        items.push(Item { action, error });
+    }
+    Ok(Actions { items, ids: ids.map(|hasher| hasher.finalize()) })
+}

@@ -1,0 +1,35 @@
+//! Semaphores by name, which exist only while they are in use.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, Weak};
+use threat::lock;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
+
+/// One semaphore for each name, all of the same size.
+pub struct Semaphores {
+    permits: usize,
+    live: Mutex<BTreeMap<String, Weak<Semaphore>>>,
+}
+
+impl Semaphores {
+    /// Creates a set whose semaphores have `permits` each.
+    pub const fn new(permits: usize) -> Self {
+        Self { permits, live: Mutex::new(BTreeMap::new()) }
+    }
+
+    /// Waits for `count` permits of the semaphore `name`.
+    #[expect(clippy::expect_used, reason = "the semaphores are private and never closed")]
+    pub async fn acquire(&self, name: &str, count: u32) -> OwnedSemaphorePermit {
+        self.get(name).acquire_many_owned(count).await.expect("semaphore is open")
+    }
+
+    fn get(&self, name: &str) -> Arc<Semaphore> {
+        let mut live = lock(&self.live);
+        live.get(name).and_then(Weak::upgrade).unwrap_or_else(|| {
+            live.retain(|_, semaphore| semaphore.strong_count() > 0);
+            let semaphore = Arc::new(Semaphore::new(self.permits));
+            live.insert(name.to_owned(), Arc::downgrade(&semaphore));
+            semaphore
+        })
+    }
+}

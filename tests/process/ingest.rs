@@ -1,0 +1,272 @@
+//! Every record that a sender pushes is analyzed once, or rejected with a reason.
+
+mod accounting;
+mod nats;
+
+use crate::api::API;
+use crate::cluster::{Up, ports, run, until};
+use crate::conn::{Conn, HEADER};
+use crate::kills::Nodes;
+use crate::limits::{key, metrics, value, warnings};
+use flate2::Compression;
+use flate2::write::GzEncoder;
+use serde_json::{Value, json};
+use std::io::{Read as _, Write as _};
+use std::net::TcpStream;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+const LOGS: &str = "/api/v1/logs";
+const HEC: &str = "/services/collector/event";
+
+/// A cluster's directory, ports and keys.
+struct Site {
+    _directory: tempfile::TempDir,
+    at: PathBuf,
+    port: u16,
+    shipper: String,
+    viewer: String,
+}
+
+impl Site {
+    fn start(options: &[&str]) -> (Self, Up) {
+        let directory = tempfile::tempdir().unwrap();
+        let (at, port) = (directory.path().canonicalize().unwrap(), ports(3));
+        let up = Up::start(&at, port, options);
+        let (shipper, viewer) = (key(&at, "shipper"), key(&at, "viewer"));
+        (Self { _directory: directory, at, port, shipper, viewer }, up)
+    }
+
+    /// Appends to the configuration of the first node.
+    fn configure(&self, tables: &str) {
+        let path = self.at.join("watchfire-cluster/eu-1.toml");
+        std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
+    }
+
+    /// Posts to a node, and retries as a shipper does until the response is final.
+    fn post(&self, node: u16, path: &str, headers: &str, body: &[u8]) -> (u16, Value) {
+        let headers = format!("{}\r\n{headers}", self.shipper);
+        until("the node responds", || {
+            let response = post(self.port + node, path, &headers, body)?;
+            (![401, 429, 503].contains(&response.0)).then_some(response)
+        })
+    }
+
+    fn metric(&self, node: u16, series: &str) -> u64 {
+        value(&metrics(self.port + node, &self.viewer), series).unwrap_or_default() as u64
+    }
+
+    /// Returns the brute force findings about an address, once there is one.
+    fn findings(&self, address: &str) -> Vec<Value> {
+        until("the attack is found", || {
+            let found = findings(&self.at, address);
+            (!found.is_empty()).then_some(found)
+        })
+    }
+
+    /// Waits until the nodes have analyzed exactly `count` events since their start.
+    fn expect_events(&self, nodes: &[u16], count: u64) {
+        let total = || nodes.iter().map(|n| self.metric(*n, "watchfire_events_total")).sum::<u64>();
+        assert_eq!(
+            until("the events are counted", || Some(total()).filter(|n| *n >= count)),
+            count
+        );
+    }
+}
+
+fn findings(at: &Path, address: &str) -> Vec<Value> {
+    let output = run(at, &["threats", "list", "--entity", address, "--output", "json"]);
+    let list: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
+    let all = list["threats"].as_array().into_iter().flatten();
+    all.filter(|finding| finding["class"] == "brute_force").cloned().collect()
+}
+
+/// Sends one request. Each line of `headers` ends with CRLF.
+fn post(node: u16, path: &str, headers: &str, body: &[u8]) -> Option<(u16, Value)> {
+    let mut stream = TcpStream::connect(("127.0.0.1", node + API)).ok()?;
+    stream.set_read_timeout(Some(Duration::from_secs(120))).unwrap();
+    let head = format!("POST {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}");
+    stream.write_all(format!("{head}Content-Length: {}\r\n\r\n", body.len()).as_bytes()).ok()?;
+    // A node that refuses a request responds before it has read the body.
+    let _ = stream.write_all(body);
+    let mut response = Vec::new();
+    let _ = stream.read_to_end(&mut response);
+    let response = String::from_utf8_lossy(&response);
+    let (head, body) = response.split_once("\r\n\r\n")?;
+    Some((head.split(' ').nth(1)?.parse().ok()?, serde_json::from_str(body).unwrap_or_default()))
+}
+
+/// Returns a failed logon whose time is `second` after 10:00 on January 5.
+fn failure(address: &str, second: u32) -> String {
+    let (minute, second) = (second / 60, second % 60);
+    format!(
+        "Jan  5 10:{minute:02}:{second:02} gate1 sshd[7]: Failed password for root from {address} \
+         port 40001 ssh2\n"
+    )
+}
+
+fn attack(address: &str, attempts: u32) -> String {
+    (0..attempts).map(|second| failure(address, second)).collect()
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut encoder = GzEncoder::new(Vec::new(), Compression::fast());
+    encoder.write_all(bytes).unwrap();
+    encoder.finish().unwrap()
+}
+
+#[test]
+fn identical_requests_without_a_key_are_all_analyzed() {
+    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let event = json!({ "event": failure("198.51.100.7", 0) }).to_string();
+    for _ in 0..80 {
+        assert_eq!(site.post(0, HEC, "", event.as_bytes()).0, 200);
+    }
+    site.expect_events(&[0], 80);
+    site.findings("198.51.100.7");
+}
+
+#[test]
+fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
+    let (site, up) = Site::start(&[]);
+    let mut nodes = Nodes::take_over(up, &site.at);
+    let (log, first) = (attack("198.51.100.7", 100), "Idempotency-Key: 1\r\n");
+    let document = json!({ "message": failure("198.51.100.8", 0) });
+    let bulk = format!("{}\n{document}\n", json!({ "create": { "_id": "a" } }));
+    for node in [0, 0, 1, 2] {
+        assert_eq!(site.post(node, LOGS, first, log.as_bytes()).1["events"], 100);
+        assert_eq!(site.post(node, "/_bulk", "", bulk.as_bytes()).1["errors"], false);
+    }
+    site.expect_events(&[0, 1, 2], 101);
+    let duplicates =
+        "watchfire_ingest_rejected_total{source=\"http:shipper\",reason=\"duplicate\"}";
+    assert_eq!(site.metric(1, duplicates), 101);
+
+    let names = nodes.names().to_vec();
+    names.iter().for_each(|name| nodes.kill(name));
+    names.iter().for_each(|name| nodes.start(name));
+    assert_eq!(site.post(0, LOGS, first, log.as_bytes()).1["events"], 100);
+    // The same key with other records is another request.
+    site.post(0, LOGS, first, attack("198.51.100.9", 7).as_bytes());
+    site.expect_events(&[0, 1, 2], 7);
+}
+
+#[test]
+fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
+    let (site, up) = Site::start(&[]);
+    let mut nodes = Nodes::take_over(up, &site.at);
+    let address = "198.51.100.7";
+    // Long lines make the request span many chunks, between which the node can be killed.
+    let padded = |n: u32| failure(address, n / 10).replace('\n', &format!("{:2000}\n", ""));
+    let log: String = (0..8_000).map(padded).collect();
+    let (headers, port) = (format!("{}\r\nIdempotency-Key: 1\r\n", site.shipper), site.port);
+    site.post(0, LOGS, "", failure("192.0.2.1", 0).as_bytes());
+    std::thread::scope(|scope| {
+        scope.spawn(|| post(port, LOGS, &headers, log.as_bytes()));
+        site.findings(address);
+        nodes.kill("eu-1");
+    });
+    nodes.start("eu-1");
+    let (status, response) = site.post(1, LOGS, "Idempotency-Key: 1\r\n", log.as_bytes());
+    assert_eq!((status, &response["events"]), (200, &json!(8_000)));
+    // Only the first few attempts precede the threshold.
+    let verdicts = until("the count is complete", || {
+        site.findings(address)[0]["verdicts"].as_u64().filter(|count| *count > 7_900)
+    });
+    assert!(verdicts <= 8_000, "{verdicts}");
+}
+
+#[test]
+fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
+    let (site, up) = Site::start(&[]);
+    let mut nodes = Nodes::take_over(up, &site.at);
+    let log = Conn::log(7, 0.2, false, 50);
+    let rows = log.strip_prefix(HEADER).unwrap().as_bytes();
+    let (status, problem) = site.post(0, LOGS, "", rows);
+    assert_eq!(status, 422);
+    assert!(problem["detail"].as_str().unwrap().contains("without a #fields line"), "{problem}");
+    assert!(warnings(&site.at).contains("50 records rejected as missing_header"));
+
+    nodes.kill("ap-1");
+    assert_eq!(site.post(0, LOGS, "", HEADER.as_bytes()).0, 200);
+    nodes.kill("eu-1");
+    nodes.start("eu-1");
+    nodes.start("ap-1");
+    for node in 0..3 {
+        assert_eq!(site.post(node, LOGS, "", rows).1["events"], 50, "node {node}");
+    }
+}
+
+#[test]
+fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
+    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let wide = failure("198.51.100.7", 0).replace('\n', &(" ".repeat(100_000) + "\n"));
+    let body = [wide.repeat(170), "x".repeat(1_200_000), "\n".into(), wide.repeat(170)].concat();
+    assert!(body.len() > 32 << 20);
+    let (status, response) = site.post(0, LOGS, "", body.as_bytes());
+    assert_eq!(
+        (status, &response["events"], &response["set_aside"]),
+        (200, &json!(340), &json!(1))
+    );
+    // Compression is detected without `Content-Encoding`.
+    let (_, response) = site.post(0, LOGS, "", &gzip(wide.repeat(30).as_bytes()));
+    assert_eq!(response["events"], 30);
+
+    assert_eq!(site.post(0, LOGS, "", &gzip(&vec![b'\n'; 65 << 20])).0, 413);
+    assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"http:shipper\"}"), 1);
+    assert!(warnings(&site.at).contains("exceeds 64 MiB"));
+}
+
+#[test]
+fn each_protocol_names_the_cause_when_nothing_is_parsed() {
+    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let (status, problem) = site.post(0, LOGS, "", b"not a log\n");
+    assert_eq!(status, 422);
+    assert!(problem["detail"].as_str().unwrap().contains("no known format"), "{problem}");
+    for (path, body, cause) in [
+        (HEC, r#"{"event":"not a log"}"#, "no time"),
+        (HEC, r#"{"event":"#, "not a JSON object"),
+        ("/services/collector/raw", "not a log", "no known format"),
+    ] {
+        let (status, error) = site.post(0, path, "", body.as_bytes());
+        assert_eq!((status, &error["code"]), (400, &json!(6)));
+        assert!(error["reason"].as_str().unwrap().contains(cause), "{error}");
+    }
+    let good = json!({ "message": failure("198.51.100.7", 0) }).to_string();
+    let bulk = ["[", &good, r#"{"message":"x"}"#].map(|it| format!("{{\"index\":{{}}}}\n{it}\n"));
+    let (_, response) = site.post(0, "/_bulk", "", bulk.concat().as_bytes());
+    let statuses = [0, 1, 2].map(|n| response["items"][n]["index"]["status"].as_u64().unwrap());
+    assert_eq!(statuses, [400, 201, 400], "{response}");
+}
+
+#[test]
+fn local_times_follow_the_zone_of_key_request_listener_and_file() {
+    let (site, up) = Site::start(&["--regions", "eu"]);
+    let syslog = ports(2);
+    std::fs::write(site.at.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
+    site.configure(&format!(
+        "[api.timezones]\nshipper = \"-05:00\"\n\
+         [[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\ntimezone = \"+03:00\"\n\
+         [[logs]]\npath = {:?}\ntimezone = \"+04:00\"\n",
+        site.at.join("auth.log")
+    ));
+    let _nodes = Nodes::take_over(up, &site.at);
+    site.post(0, LOGS, "", attack("198.51.100.1", 100).as_bytes());
+    site.post(0, "/api/v1/logs?timezone=+02:00", "", attack("198.51.100.2", 100).as_bytes());
+    let mut stream = until("it listens", || TcpStream::connect(("127.0.0.1", syslog)).ok());
+    stream.write_all(attack("198.51.100.3", 100).as_bytes()).unwrap();
+    // These envelopes carry the true time, 2026-01-05 18:00 UTC.
+    let enveloped =
+        |n: u32| json!({ "time": 1_767_636_000 + n, "event": failure("198.51.100.5", n) });
+    site.post(
+        0,
+        HEC,
+        "",
+        (0..100).map(|n| enveloped(n).to_string()).collect::<String>().as_bytes(),
+    );
+    for (host, hour) in [(1, 15), (2, 8), (3, 7), (4, 6), (5, 18)] {
+        let finding = site.findings(&format!("198.51.100.{host}")).remove(0).to_string();
+        assert!(finding.contains(&format!("-01-05T{hour:02}:0")), "{hour}: {finding}");
+    }
+    assert_eq!(site.post(0, "/api/v1/logs?timezone=Mars", "", b"").0, 400);
+}

@@ -1,0 +1,93 @@
+//! Messages of a real NATS server count once, whatever it delivers again.
+
+use super::{Site, attack, failure};
+use crate::cluster::{ports, until};
+use crate::kills::Nodes;
+use crate::shippers::{Running, publish};
+use serde_json::{Value, json};
+use std::process::{Command, Stdio};
+
+/// A server with the stream `logs` and the consumer `watchfire`.
+pub struct Bus {
+    port: u16,
+    _server: Running,
+}
+
+impl Bus {
+    /// Starts a server and configures the site's first node for it. Returns `None` if
+    /// `nats-server` is not installed.
+    pub fn start(site: &Site, config: &str, ack_wait_secs: u64) -> Option<Self> {
+        let (port, file) = (ports(2), site.at.join("nats.conf"));
+        std::fs::write(&file, format!("max_payload: 8MB\n{config}")).unwrap();
+        let mut server = Command::new("nats-server");
+        server.args(["-js", "-a", "127.0.0.1", "-p", &port.to_string(), "-c"]).arg(file);
+        let server = server.arg("-sd").arg(site.at.join("bus")).stderr(Stdio::null()).spawn();
+        let Ok(server) = server else {
+            println!("skipped: nats-server is not installed");
+            return None;
+        };
+        let bus = Self { port, _server: Running(server) };
+        let stream = json!({ "name": "logs", "subjects": ["logs.>"], "storage": "file" });
+        bus.create("STREAM.CREATE.logs", &stream, "logs");
+        let consumer = json!({ "stream_name": "logs", "config": {
+            "durable_name": "watchfire", "ack_policy": "explicit",
+            "ack_wait": ack_wait_secs * 1_000_000_000,
+        }});
+        bus.create("CONSUMER.DURABLE.CREATE.logs.watchfire", &consumer, "logs/obs/watchfire");
+        site.configure(&format!(
+            "[[nats]]\nserver = \"nats://127.0.0.1:{port}\"\nstream = \"logs\"\n"
+        ));
+        Some(bus)
+    }
+
+    /// Calls the JetStream API, and waits for the response.
+    fn create(&self, subject: &str, body: &Value, what: &str) {
+        use std::io::{BufRead as _, BufReader, Write as _};
+        let body = body.to_string();
+        until(what, || {
+            let mut server = std::net::TcpStream::connect(("127.0.0.1", self.port)).ok()?;
+            server.set_read_timeout(Some(std::time::Duration::from_secs(5))).unwrap();
+            let head = "CONNECT {\"verbose\":false}\r\nSUB reply 1\r\nPUB $JS.API";
+            write!(server, "{head}.{subject} reply {}\r\n{body}\r\n", body.len()).ok()?;
+            let mut lines = BufReader::new(server).lines().map_while(Result::ok);
+            lines.find(|line| line.starts_with('{')).filter(|line| !line.contains("\"error\""))
+        });
+    }
+
+    pub fn publish(&self, payloads: impl Iterator<Item = String>) {
+        let messages: Vec<_> = payloads.map(|payload| ("logs.auth", payload)).collect();
+        publish(self.port, &messages).unwrap();
+    }
+}
+
+#[test]
+fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
+    let (site, up) = Site::start(&["--regions", "eu"]);
+    let Some(bus) = Bus::start(&site, "", 60) else { return };
+    let wide = |n| failure("198.51.100.7", n).replace('\n', &(" ".repeat(70_000) + "\n"));
+    bus.publish((0..300).map(wide));
+    let _nodes = Nodes::take_over(up, &site.at);
+    site.expect_events(&[0], 300);
+    assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"nats:logs\"}"), 0);
+}
+
+#[test]
+fn redelivered_messages_count_once_after_a_kill() {
+    let (site, up) = Site::start(&[]);
+    // The server never receives an acknowledgement, so it redelivers everything.
+    let deaf = "no_auth_user: u\nauthorization { users: [\n\
+                { user: u, password: p, permissions: { publish: { deny: \"$JS.ACK.>\" } } }\n] }";
+    let Some(bus) = Bus::start(&site, deaf, 1) else { return };
+    bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned));
+    let mut nodes = Nodes::take_over(up, &site.at);
+    site.expect_events(&[0, 1, 2], 100);
+    let verdicts = |address| site.findings(address)[0]["verdicts"].as_u64().unwrap();
+
+    nodes.kill("eu-1");
+    nodes.start("eu-1");
+    let received = "watchfire_ingest_received_total{source=\"nats:logs\"}";
+    until("the batch is replayed", || (site.metric(0, received) >= 100).then_some(()));
+    bus.publish(attack("198.51.100.8", 100).lines().map(str::to_owned));
+    until("the second attack is complete", || (verdicts("198.51.100.8") > 70).then_some(()));
+    assert!(verdicts("198.51.100.7") <= 100);
+}
