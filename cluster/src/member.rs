@@ -29,6 +29,7 @@ use links::Links;
 use regions::control_log::{Command, Reply};
 use regions::features::Feature;
 use std::collections::BTreeMap;
+use std::sync::atomic::AtomicU64;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
 use tokio::sync::{Mutex, watch};
@@ -139,6 +140,8 @@ pub(crate) struct Inner {
     /// Conditional triage is applied one change at a time.
     triaging: Mutex<()>,
     unreached: Seldom,
+    /// Audit entries that could not be committed.
+    failed_notes: AtomicU64,
     gate: OnceLock<std::sync::Weak<Gate>>,
     data: Arc<dyn Answer>,
     part: coordination::Part,
@@ -195,6 +198,7 @@ impl Member {
                 changing: Mutex::default(),
                 triaging: Mutex::default(),
                 unreached: Seldom::new(TOLD_EVERY),
+                failed_notes: AtomicU64::new(0),
                 gate: OnceLock::new(),
                 data: parts.data,
                 models: parts.models,

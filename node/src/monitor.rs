@@ -106,3 +106,9 @@ impl Reporter for Replication {
         losses.raise_to(Loss::FindingReplicaInvalid, self.invalid_records());
     }
 }
+
+impl Reporter for cluster::member::View {
+    fn poll(&self, losses: &Losses) {
+        losses.raise_to(Loss::AuditEntryNotCommitted, self.failed_audit_entries());
+    }
+}

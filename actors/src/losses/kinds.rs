@@ -125,6 +125,9 @@ losses! {
     AuditEntryMissing, "audit_entry_missing",
         "audit entries missing from this node's audit file",
         "read them from `audit.jsonl` of another node";
+    AuditEntryNotCommitted, "audit_entry_not_committed",
+        "audit entries of operator commands that may not have been committed",
+        "the node's log has their text";
     StreamEventMissed, "stream_event_missed",
         "events that a slow client of the event stream missed",
         "have the client read `/api/v1/findings` again after a `lagged` event";

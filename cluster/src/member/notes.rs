@@ -5,6 +5,7 @@ use regions::control_log::Command;
 use regions::control_log::access::Access;
 use regions::control_log::audit::Entry;
 use regions::control_log::limits::AUDIT_BYTES;
+use std::sync::atomic::Ordering;
 use threat::Text;
 
 impl Inner {
@@ -22,7 +23,8 @@ impl Inner {
         let (what, detail) = (Text::from(what), Text::from(&detail[..most]));
         let entry = Entry { at: self.replication.time(), who: who.into(), what, detail };
         if let Err(error) = self.command(Command::Note(Box::new(entry))).await {
-            tracing::warn!("a change is in no audit log but this one: {error}");
+            self.failed_notes.fetch_add(1, Ordering::Relaxed);
+            tracing::warn!(who, change, outcome, %error, "an audit entry may not be committed");
         }
     }
 }

@@ -8,6 +8,7 @@ use crate::coordinator;
 use regions::control_log::{Command, ControlLog, Reply};
 use regions::features::Feature;
 use std::sync::Weak;
+use std::sync::atomic::Ordering;
 use tokio::sync::watch;
 
 /// What is applied at a node, for as long as it is there.
@@ -40,6 +41,11 @@ impl View {
     /// Regions, workloads and leases, as the node sees them.
     pub fn regions(&self) -> Option<coordinator::View> {
         Some(self.0.upgrade()?.regions())
+    }
+
+    /// Returns how many audit entries this node failed to commit since its start.
+    pub fn failed_audit_entries(&self) -> u64 {
+        self.0.upgrade().map_or(0, |inner| inner.failed_notes.load(Ordering::Relaxed))
     }
 
     /// Whether this node leads.

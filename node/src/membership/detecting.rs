@@ -147,6 +147,7 @@ fn edge(
 fn health(config: &NodeConfig, running: &Running) -> Health {
     running.monitor.register_weak(running.member.replication());
     running.monitor.register_weak(&running.events);
+    running.monitor.register(Arc::new(running.member.view()));
     running.monitor.register_weak(running.data.stats());
     running.monitor.register_weak(&running.models);
     Health {
