@@ -78,7 +78,7 @@ pub struct Unavailable(String);
 
 struct Running {
     ingest: Arc<Ingest>,
-    registers: Registers,
+    registers: Arc<Registers>,
     store: Arc<Store>,
     ledger: Arc<Ledger>,
     threats: Arc<Replication>,
@@ -187,7 +187,7 @@ impl DataPath {
             let (stats, under_way) = (Arc::clone(&self.stats), Default::default());
             let ingest = Arc::new(Ingest { engine, fabric, view, traces, stats, rules, under_way });
             let running = Running {
-                registers: Registers::new(Arc::clone(&store), &ingest, threads, clock),
+                registers: Registers::new(Arc::clone(&store), &ingest, threads, clock).into(),
                 ingest,
                 store,
                 ledger,
@@ -227,8 +227,8 @@ impl DataPath {
     }
 
     /// Returns the cluster's registers, once the node runs.
-    pub fn registers(&self) -> Result<&Registers, Unavailable> {
-        Ok(&self.running()?.registers)
+    pub fn registers(&self) -> Result<Arc<Registers>, Unavailable> {
+        Ok(Arc::clone(&self.running()?.registers))
     }
 
     /// Returns the rules in use, once the node runs.

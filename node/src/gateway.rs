@@ -22,7 +22,7 @@ use crate::timezone::Timezone;
 use headers::HeaderStore;
 use intake::{Decoder, Options};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use std::time::Duration;
 use streams::Streams;
 use threat::{EventBatch, IntakeCounts, Text};
@@ -43,6 +43,9 @@ pub enum Error {
     /// Its receipt or headers could not be read or stored.
     #[error(transparent)]
     Registers(#[from] registers::Error),
+    /// The data path is gone.
+    #[error("this node is shutting down")]
+    Stopped,
 }
 
 /// Complete records from one source.
@@ -86,7 +89,9 @@ struct Receipt {
 
 /// Decodes pushed records and passes their events to the data path.
 pub struct Gateway {
-    data: Arc<DataPath>,
+    /// Weak, because the data path owns the actors that own the gateway.
+    data: Weak<DataPath>,
+    stats: Arc<IngestStats>,
     clock: SystemClock,
     streams: Streams,
     headers: HeaderStore,
@@ -96,19 +101,29 @@ pub struct Gateway {
 
 impl Gateway {
     /// Creates the gateway of a node.
-    pub fn new(data: Arc<DataPath>) -> Self {
-        let (clock, headers) = (SystemClock::start(), HeaderStore::new());
-        Self { data, clock, streams: Streams::default(), headers, attempts: Semaphores::new(1) }
+    pub fn new(data: &Arc<DataPath>) -> Self {
+        Self {
+            data: Arc::downgrade(data),
+            stats: Arc::clone(data.stats()),
+            clock: SystemClock::start(),
+            streams: Streams::default(),
+            headers: HeaderStore::new(),
+            attempts: Semaphores::new(1),
+        }
+    }
+
+    fn data(&self) -> Result<Arc<DataPath>, Error> {
+        self.data.upgrade().ok_or(Error::Stopped)
     }
 
     /// Returns the node's ingest counters.
     pub fn stats(&self) -> &IngestStats {
-        self.data.stats()
+        &self.stats
     }
 
     /// Returns the cluster's registers.
-    pub fn registers(&self) -> Result<&Registers, Error> {
-        Ok(self.data.registers()?)
+    pub fn registers(&self) -> Result<Arc<Registers>, Error> {
+        Ok(self.data()?.registers()?)
     }
 
     /// Analyzes and counts a request without an idempotency key.
@@ -183,7 +198,7 @@ impl Gateway {
         analyzes: bool,
         on_rejection: OnRejection<'_>,
     ) -> Result<Outcome, Error> {
-        let registers = self.registers()?;
+        let (data, registers) = (self.data()?, &*self.registers()?);
         let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
         let mut decoder = Decoder::for_sender(self.options(request.timezone), headers.clone());
         decoder.list_rejections();
@@ -200,7 +215,7 @@ impl Gateway {
             {
                 batches.iter().for_each(|(batch, _)| kinds.observe(batch));
                 if analyzes {
-                    self.data.analyze(&stream, request.durability, &batches).await?;
+                    data.analyze(&stream, request.durability, &batches).await?;
                 }
             }
             for (line, error) in decoder.take_rejections() {
@@ -214,7 +229,7 @@ impl Gateway {
             self.headers.store(registers, request.source, latest).await?;
         }
         let counts = decoder.counts();
-        tally.set_events(counts.events, &kinds, &*self.data.rules()?);
+        tally.set_events(counts.events, &kinds, &*data.rules()?);
         let end = Position { stream: start.stream.clone(), offset };
         Ok(Outcome { start: start.clone(), end, counts, tally, examples: set_aside(&decoder) })
     }

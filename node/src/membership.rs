@@ -286,7 +286,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         }
         // It was checked when the configuration was read.
         let wanted = config.api.address(&config.listen).unwrap_or_default();
-        let gateway = Arc::new(Gateway::new(Arc::clone(&data)));
+        let gateway = Arc::new(Gateway::new(&data));
         let shared = api_of(config, &member, &fabric, &gateway);
         let monitor = Arc::clone(&shared.monitor);
         let api = Arc::new(Api::new(shared, config.api.clone(), wanted));
