@@ -2,6 +2,7 @@
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
+use crate::conn::Conn;
 use serde_json::Value;
 use std::collections::BTreeSet;
 use std::fs;
@@ -72,6 +73,9 @@ fn prometheus_has_data_for_each_panel_and_each_alert() {
     let _up = Up::start(at, first, &[]);
     // Delivery metrics exist per channel.
     assert!(run(at, &["notify", "add", "archive", "file"]).status.success());
+    // Ingest metrics exist per source.
+    fs::write(at.join("conn.log"), Conn::log(7, 0.2, false, 10)).unwrap();
+    assert!(run(at, &["send", "conn.log"]).status.success());
     let key = run(at, &["access", "key", "prometheus", "--role", "viewer"]);
     fs::write(at.join("watchfire.key"), text(&key.stdout).lines().next().unwrap()).unwrap();
     let mut config = fs::read_to_string(alerts.join("prometheus.yml")).unwrap();
