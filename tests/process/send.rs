@@ -39,7 +39,11 @@ pub fn judged(at: &Path, nodes: &[&str], is_one: impl Fn(&str) -> bool) -> u64 {
     let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
     for node in nodes {
         let path = at.join("watchfire-cluster").join(node).join("events.redb");
-        let store = Store::open(&path).unwrap();
+        // An exiting process loses its command line before it releases its locks.
+        let store = until("the node releases its store", || match Store::open(&path) {
+            Err(store::Error::InUse { .. }) => None,
+            opened => Some(opened.unwrap()),
+        });
         let view = store.view().unwrap();
         for name in view.ledger_sources().unwrap() {
             if !name.split_once('/').is_some_and(|(_, source)| is_one(source)) {
