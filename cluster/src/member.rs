@@ -142,6 +142,8 @@ pub(crate) struct Inner {
     unreached: Seldom,
     /// Audit entries that could not be committed.
     failed_notes: AtomicU64,
+    /// Commands that the control log refused at a limit, since the count was last taken.
+    over_limit: AtomicU64,
     gate: OnceLock<std::sync::Weak<Gate>>,
     data: Arc<dyn Answer>,
     part: coordination::Part,
@@ -199,6 +201,7 @@ impl Member {
                 triaging: Mutex::default(),
                 unreached: Seldom::new(TOLD_EVERY),
                 failed_notes: AtomicU64::new(0),
+                over_limit: AtomicU64::new(0),
                 gate: OnceLock::new(),
                 data: parts.data,
                 models: parts.models,

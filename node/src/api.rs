@@ -386,11 +386,12 @@ impl Api {
         let admit = middleware::from_fn_with_state(Arc::clone(&guard), guard::admit);
         let routes = routes.route_layer(admit);
         let asked = routes.clone().with_state(Arc::clone(&self.shared));
+        let losses = self.shared.monitor.losses().clone();
         let routes = routes
             .merge(pages::pages(guard, asked, &all))
             .fallback(around::nothing)
             .layer(DefaultBodyLimit::max(FILE_BYTES))
-            .layer(middleware::from_fn(around::answer))
+            .layer(middleware::from_fn_with_state(losses, around::answer))
             .layer(CompressionLayer::new().quality(CompressionLevel::Fastest));
         Ok(routes.with_state(Arc::clone(&self.shared)))
     }

@@ -110,5 +110,7 @@ impl Reporter for Replication {
 impl Reporter for cluster::member::View {
     fn poll(&self, losses: &Losses) {
         losses.raise_to(Loss::AuditEntryNotCommitted, self.failed_audit_entries());
+        losses.raise_to(Loss::PeerConnectionDropped, self.dropped_connections());
+        losses.record(Loss::CommandOverLimit, self.take_commands_over_limit());
     }
 }

@@ -28,8 +28,8 @@ pub use cacao::playbook_name;
 pub use documents::Given;
 
 use crate::host::documents::is_private;
-use crate::monitor::Reporter;
 use crate::monitor::control_log::Usage;
+use crate::monitor::{Loss, Losses, Reporter};
 use crate::responding::{self, Responses};
 use crate::retraining::Retraining;
 use crate::sinks::Sinks;
@@ -80,6 +80,8 @@ pub struct Needs {
     pub retraining: Arc<Retraining>,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
+    /// Counts refused uploads.
+    pub losses: Losses,
 }
 
 /// Why a rollout ended.
@@ -290,7 +292,10 @@ impl Rollout {
         match ask {
             ModelRequest::Hand { upload, offset } => {
                 let now = core.needs.clock.now();
-                self.uploads.hand(upload, offset, behind, now).map(|()| ModelResponse::Taken)
+                // An upload fails here if it is too large or was displaced by newer ones.
+                let taken = self.uploads.hand(upload, offset, behind, now);
+                core.needs.losses.record(Loss::CommandOverLimit, u64::from(taken.is_err()));
+                taken.map(|()| ModelResponse::Taken)
             }
             ModelRequest::Register { upload, hash, auto } => {
                 core.register(hash, whole(upload, hash)?, auto, by).await

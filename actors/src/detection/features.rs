@@ -123,6 +123,8 @@ impl Features {
             tracing::error!(batch = deal.batch.sequence, "the rule engine panicked");
             vec![Matched::default(); features.rows.len()]
         });
+        let dropped_hits = matched.iter().map(|matched| matched.dropped_hits as u64).sum();
+        self.losses.record(Loss::IndicatorHitDropped, dropped_hits);
         let view = &mut state.view;
         view.batches += 1;
         view.events += features.rows.len() as u64;

@@ -31,8 +31,6 @@ macro_rules! losses {
 }
 
 losses! {
-    // Ingest
-
     // Detection
     EventLate, "event_late",
         "events that arrived over a minute after newer ones of the same host",
@@ -72,6 +70,9 @@ losses! {
     FindingExampleDropped, "finding_example_dropped",
         "events with new evidence that were not kept as examples",
         "read the original log for that entity and hour";
+    IndicatorHitDropped, "indicator_hit_dropped",
+        "indicator hits dropped because one event had more than eight",
+        "the most severe hits are in the finding; read the original log for the others";
 
     // Findings
     FindingStoreFull, "finding_store_full",
@@ -134,10 +135,28 @@ losses! {
     ApiConnectionDropped, "api_connection_dropped",
         "API connections closed at the connection limit",
         "spread clients over more nodes, and look for one that leaks connections";
+    ApiRateLimited, "api_rate_limited",
+        "API requests refused by a rate limit",
+        "send larger batches, give each sender its own key, and check that it retries on 429";
+    ApiBodyTooLarge, "api_body_too_large",
+        "API requests refused because their body is too large",
+        "send smaller requests";
+    StreamRefused, "stream_refused",
+        "event streams refused at the stream limit",
+        "spread clients over more nodes";
+    PeerConnectionDropped, "peer_connection_dropped",
+        "connections to the cluster port closed at the connection or handshake limit",
+        "look for a scanner, or for a client that leaks connections";
+    CommandOverLimit, "command_over_limit",
+        "commands refused because of a size or capacity limit",
+        "the error that the caller received names the limit";
     ExportTruncated, "export_truncated",
         "findings left out of an export because it was too large",
         "narrow the export, or page through `/api/v1/findings`";
     TraceExportFailed, "trace_export_failed",
         "batches of trace spans that the collector did not accept",
         "check the collector at `traces.endpoint`";
+    TraceSpanDropped, "trace_span_dropped",
+        "trace spans dropped because the export queue is full",
+        "check the collector at `traces.endpoint`, or lower `traces.share`";
 }

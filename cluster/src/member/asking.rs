@@ -80,6 +80,11 @@ impl Inner {
                     }
                 }
                 Err(consensus::Error::NotLeader { .. }) => {}
+                // Only the leader gets here, so a forwarded command is counted once.
+                Ok(reply @ Reply::Refused(Refusal::Full(..) | Refusal::TooLarge(..))) => {
+                    self.over_limit.fetch_add(1, Ordering::Relaxed);
+                    return Ok(reply);
+                }
                 other => return other,
             }
             sleep(RETRY).await;

@@ -48,6 +48,17 @@ impl View {
         self.0.upgrade().map_or(0, |inner| inner.failed_notes.load(Ordering::Relaxed))
     }
 
+    /// Returns how many commands the control log refused at a limit since the last call.
+    pub fn take_commands_over_limit(&self) -> u64 {
+        self.0.upgrade().map_or(0, |inner| inner.over_limit.swap(0, Ordering::Relaxed))
+    }
+
+    /// Returns how many connections this node closed at a limit since its start.
+    pub fn dropped_connections(&self) -> u64 {
+        let gate = self.0.upgrade().and_then(|inner| inner.gate.get()?.upgrade());
+        gate.map(|gate| gate.counts()).map_or(0, |counts| counts.pushed_out + counts.no_room)
+    }
+
     /// Whether this node leads.
     pub fn leads(&self) -> bool {
         self.leads_in().is_some()

@@ -14,8 +14,8 @@ use threat::{Body, Event, Host, RuleHit, Severity, Text};
 /// What the id of a hit begins with; the name of its list follows.
 pub const ID: &str = "indicators/";
 
-/// Hits of one event: a record that names more is a list itself.
-const HITS: usize = 8;
+/// The most hits of one event. A record with more indicators is usually a list itself.
+const MAX_HITS: usize = 8;
 
 /// Bytes of an indicator in the title of a finding.
 const SHOWN_BYTES: usize = 80;
@@ -123,10 +123,11 @@ struct Found<'s> {
 }
 
 impl Set {
-    /// What lists name in an event, as matches of rules: the gravest first.
-    pub fn hits(&self, event: &Event) -> Vec<RuleHit> {
+    /// Returns the indicators in an event as rule hits, the most severe first, and the number of
+    /// further hits that exceed the limit.
+    pub fn hits(&self, event: &Event) -> (Vec<RuleHit>, usize) {
         if self.is_empty() {
-            return Vec::new();
+            return Default::default();
         }
         let mut look = Look { set: self, event, found: Vec::new() };
         look.at_ends();
@@ -134,11 +135,11 @@ impl Set {
         for (name, value) in &event.extra {
             look.at_field(name, value, 0);
         }
-        if look.found.is_empty() { Vec::new() } else { hits(look.found) }
+        if look.found.is_empty() { Default::default() } else { hits(look.found) }
     }
 }
 
-fn hits(mut found: Vec<Found<'_>>) -> Vec<RuleHit> {
+fn hits(mut found: Vec<Found<'_>>) -> (Vec<RuleHit>, usize) {
     let mut groups: BTreeMap<(&Text, u32), BTreeSet<u64>> = BTreeMap::new();
     for one in &found {
         if let Some(Together { group, .. }) = one.says.together {
@@ -152,7 +153,7 @@ fn hits(mut found: Vec<Found<'_>>) -> Vec<RuleHit> {
     found.sort_by(|a, b| (a.place, a.list, &a.value).cmp(&(b.place, b.list, &b.value)));
     let mut told = BTreeSet::new();
     found.retain(|one| told.insert((one.list.clone(), one.number)));
-    found.iter().take(HITS).map(Found::hit).collect()
+    (found.iter().take(MAX_HITS).map(Found::hit).collect(), found.len().saturating_sub(MAX_HITS))
 }
 
 impl Found<'_> {

@@ -3,8 +3,9 @@
 use super::limits::REQUEST_TIME;
 use super::problem::{PROBLEM, Problem};
 use super::upload::{UPLOAD_TIMEOUT, is_upload};
+use crate::monitor::{Loss, Losses};
 use axum::body::to_bytes;
-use axum::extract::Request;
+use axum::extract::{Request, State};
 use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
 use axum::http::{StatusCode, Uri};
 use axum::middleware::Next;
@@ -28,8 +29,8 @@ const HEADERS: [(HeaderName, &str); 6] = [
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
 ];
 
-/// Has a request answered in time and in form.
-pub async fn answer(request: Request, next: Next) -> Response {
+/// Limits the time of a request, counts refusals at limits, and adds the common headers.
+pub async fn answer(State(losses): State<Losses>, request: Request, next: Next) -> Response {
     let limit = if is_upload(request.uri().path()) { UPLOAD_TIMEOUT } else { REQUEST_TIME };
     let done = tokio::time::timeout(limit, next.run(request)).await;
     let mut response = match done {
@@ -39,6 +40,11 @@ pub async fn answer(request: Request, next: Next) -> Response {
             Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).into_response()
         }
     };
+    match response.status() {
+        StatusCode::TOO_MANY_REQUESTS => losses.record(Loss::ApiRateLimited, 1),
+        StatusCode::PAYLOAD_TOO_LARGE => losses.record(Loss::ApiBodyTooLarge, 1),
+        _ => {}
+    }
     let headers: &mut HeaderMap = response.headers_mut();
     for (name, value) in HEADERS {
         headers.entry(name).or_insert(HeaderValue::from_static(value));

@@ -110,14 +110,20 @@ pub async fn admit(
     if let Some(known) = request.extensions().get::<Known>() {
         known.is();
     }
-    guard.shared.rates.take(&caller.name)?;
+    let is_ingest = permission == Permission::Write(Resource::Events);
+    guard.shared.rates.take(&caller.name).inspect_err(|problem| {
+        // Some shippers drop such a batch, so the operator needs to know which sender it was.
+        if let Some(uploads) = guard.shared.uploads.as_ref().filter(|_| is_ingest) {
+            uploads.record_refusal(&caller, problem);
+        }
+    })?;
     if !caller.role.may(permission) {
         let detail = format!("the role {} has no permission for {permission}", caller.role);
         return Err(Problem::new(StatusCode::FORBIDDEN, detail));
     }
     request.extensions_mut().insert(caller.clone());
     // Logs are not audited, and their routes read the body themselves under other limits.
-    if permission == Permission::Write(Resource::Events) {
+    if is_ingest {
         guard.shared.within(&caller, permission, request.uri().path(), &[])?;
         return Ok(next.run(request).await);
     }

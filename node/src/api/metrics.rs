@@ -45,6 +45,8 @@ impl Metrics {
         self.one(("threats", "gauge", "Threats that the node knows."), threats.records as f64);
         let help = "Threats for which there was no room.";
         self.one(("threats_turned_away_total", "counter", help), threats.turned_away as f64);
+        let help = "Closed findings that were removed after their retention period.";
+        self.one(("findings_expired_total", "counter", help), threats.collected as f64);
         let help = "Changes of threats that other nodes lack.";
         self.one(("threats_untold", "gauge", help), threats.untold as f64);
         let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);

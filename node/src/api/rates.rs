@@ -39,7 +39,7 @@ impl Rates {
         let left = all.get(who).map_or(self.burst, |bucket| filled(*bucket));
         if left < 1.0 {
             let seconds = ((1.0 - left) / self.per_second).ceil().max(1.0) as u32;
-            let detail = format!("too many of these: wait {seconds} s");
+            let detail = format!("too many requests; retry in {seconds} s");
             return Err(Problem::new(StatusCode::TOO_MANY_REQUESTS, detail).after(seconds));
         }
         all.insert(who.into(), (left - 1.0, now));

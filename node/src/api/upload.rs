@@ -52,6 +52,16 @@ pub struct Uploads {
 }
 
 impl Uploads {
+    /// Counts an ingest request that was refused before its body was read.
+    pub(super) fn record_refusal(&self, caller: &Caller, problem: &Problem) {
+        self.record_error(&source_name(caller), problem);
+    }
+
+    fn record_error(&self, source: &str, problem: &Problem) {
+        let error = format!("a request was refused: {}", problem.detail);
+        self.gateway.stats().record_error(source, &error);
+    }
+
     /// Creates the state for a node's gateway.
     pub fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
         let (node_budget, sender_budgets) =
@@ -73,6 +83,11 @@ pub struct Upload {
     budget: Option<[OwnedSemaphorePermit; 2]>,
 }
 
+/// Returns the `source` label of a caller's records.
+fn source_name(caller: &Caller) -> String {
+    format!("http:{}", caller.name)
+}
+
 impl FromRequest<Arc<Shared>> for Upload {
     type Rejection = Problem;
 
@@ -84,7 +99,7 @@ impl FromRequest<Arc<Shared>> for Upload {
         let mut upload = Self {
             records: Vec::new(),
             key: parts.headers.get("idempotency-key").map(|key| key.as_bytes().to_vec()),
-            source: format!("http:{}", caller.name),
+            source: source_name(caller),
             uploads: Arc::clone(uploads),
             timezone: uploads.timezones.get(&*caller.name).cloned().unwrap_or_default(),
             budget: None,
@@ -102,8 +117,7 @@ impl Upload {
 
     /// Counts the request as refused, and returns the response.
     pub fn refuse(&self, problem: Problem) -> Problem {
-        let error = format!("a request was refused: {}", problem.detail);
-        self.gateway().stats().record_error(&self.source, &error);
+        self.uploads.record_error(&self.source, &problem);
         problem
     }
 

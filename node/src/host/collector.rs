@@ -1,5 +1,5 @@
-//! Sends spans to a collector by OTLP over HTTP, in batches and from a thread of its own. What
-//! finds no room while the collector is away is dropped: telemetry never holds up events.
+//! Exports spans to a collector by OTLP over HTTP, in batches and on a separate thread. Spans that
+//! do not fit into the queue are dropped and counted, so that telemetry never delays events.
 
 use super::outgoing::trusted;
 use crate::monitor::{Loss, Losses};
@@ -8,9 +8,12 @@ use opentelemetry::KeyValue;
 use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
 use opentelemetry_otlp::{SpanExporter, WithExportConfig as _, WithHttpConfig as _};
 use opentelemetry_sdk::Resource;
-use opentelemetry_sdk::trace::{BatchSpanProcessor, SpanData, SpanProcessor as _};
+use opentelemetry_sdk::error::OTelSdkResult;
+use opentelemetry_sdk::trace::{self, BatchSpanProcessor, SpanData, SpanProcessor as _};
+use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::time::Duration;
+use tokio::sync::Semaphore;
 
 /// Time for an answer; spans of so long find room in the queue under load.
 const PATIENCE: Duration = Duration::from_secs(10);
@@ -18,23 +21,37 @@ const PATIENCE: Duration = Duration::from_secs(10);
 /// Time to send what is left when the node ends.
 const END: Duration = Duration::from_secs(1);
 
-/// The way to a collector.
-pub struct Collector(Option<BatchSpanProcessor>);
+/// A client of a trace collector.
+pub struct Collector {
+    processor: Option<BatchSpanProcessor>,
+    /// The free slots of the processor's queue. The SDK does not report the spans that it drops.
+    slots: Arc<Semaphore>,
+    losses: Losses,
+}
+
+/// Returns the size of the processor's queue, which the SDK reads from the same variable.
+fn queue_size() -> usize {
+    let size = std::env::var(trace::OTEL_BSP_MAX_QUEUE_SIZE).ok();
+    size.and_then(|size| size.parse().ok()).unwrap_or(trace::OTEL_BSP_MAX_QUEUE_SIZE_DEFAULT)
+}
 
 impl Collector {
     /// To the one at this address, for a node. Further headers are taken from
     /// `OTEL_EXPORTER_OTLP_HEADERS`, as other programs do.
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
-        let client =
-            Client { agent: agent(), url: url.clone(), away: AtomicBool::default(), losses };
+        let slots = Arc::new(Semaphore::new(queue_size()));
+        let away = AtomicBool::default();
+        let client = Client { agent: agent(), url: url.clone(), away, losses: losses.clone() };
         let exporter =
             SpanExporter::builder().with_http().with_http_client(client).with_endpoint(url).build();
         let mut processor = match exporter {
-            Ok(exporter) => BatchSpanProcessor::builder(exporter).build(),
+            Ok(inner) => {
+                BatchSpanProcessor::builder(Exporter { inner, slots: Arc::clone(&slots) }).build()
+            }
             Err(error) => {
                 tracing::warn!("no traces are sent: {error}");
-                return Self(None);
+                return Self { processor: None, slots, losses };
             }
         };
         let about = [
@@ -44,23 +61,50 @@ impl Collector {
         ];
         let about = Resource::builder().with_service_name("watchfire").with_attributes(about);
         processor.set_resource(&about.build());
-        Self(Some(processor))
+        Self { processor: Some(processor), slots, losses }
     }
 
-    /// Sends a span soon.
+    /// Queues a span for export, or counts it as dropped if the queue is full.
     pub fn send(&self, span: SpanData) {
-        if let Some(processor) = &self.0 {
-            processor.on_end(span);
+        let Some(processor) = &self.processor else { return };
+        match self.slots.try_acquire() {
+            Ok(slot) => {
+                slot.forget();
+                processor.on_end(span);
+            }
+            Err(_) => self.losses.record(Loss::TraceSpanDropped, 1),
         }
     }
 }
 
 impl Drop for Collector {
     fn drop(&mut self) {
-        if let Some(processor) = &self.0 {
+        if let Some(processor) = &self.processor {
             // What a collector does not take within that time is lost with the process.
             let _ = processor.shutdown_with_timeout(END);
         }
+    }
+}
+
+/// Frees the queue slots of each batch that the processor hands to the OTLP exporter.
+#[derive(Debug)]
+struct Exporter {
+    inner: SpanExporter,
+    slots: Arc<Semaphore>,
+}
+
+impl trace::SpanExporter for Exporter {
+    async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
+        self.slots.add_permits(batch.len());
+        self.inner.export(batch).await
+    }
+
+    fn shutdown_with_timeout(&self, timeout: Duration) -> OTelSdkResult {
+        self.inner.shutdown_with_timeout(timeout)
+    }
+
+    fn set_resource(&mut self, resource: &Resource) {
+        self.inner.set_resource(resource);
     }
 }
 

@@ -84,6 +84,7 @@ pub fn detect<'a>(
             responses: Arc::clone(&responses),
             retraining: Arc::clone(&retraining),
             clock: Arc::clone(&clock),
+            losses: running.monitor.losses().clone(),
         });
         let parts = Parts {
             shards: shards(settings.shards),

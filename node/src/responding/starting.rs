@@ -6,6 +6,7 @@ use super::kept::{About, Error, Kept};
 use super::known::Active;
 use super::message::Begin;
 use crate::host::web::secret;
+use crate::monitor::Loss;
 use crate::monitor::control_log::CROWDED_RUNS;
 use crate::rollout::asking::unknown_outcome;
 use cluster::replication::Record;
@@ -63,6 +64,7 @@ impl Responses {
         };
         match self.needs.view.read(count).flatten() {
             Some(unfinished) if unfinished >= max_unfinished(is_automatic, awaits_person) => {
+                self.needs.losses.record(Loss::CommandOverLimit, 1);
                 Err(format!(
                     "{unfinished} runs are unfinished, and the remaining room is reserved for more \
                      urgent ones, such as runs that a person starts without approval. Answer or \

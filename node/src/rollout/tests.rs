@@ -165,6 +165,7 @@ impl World {
             retraining: retraining(&member, (&fabric, &store), &path, &host),
             responses: responses(&member, &store, &path),
             clock: Arc::new(SystemClock::start()),
+            losses: Default::default(),
         });
         let judged_by = Arc::new(Mutex::default());
         let judging = judge(id, host.clone(), watch, Arc::clone(&judged_by));
@@ -530,4 +531,20 @@ async fn who_was_away_catches_up_and_who_cannot_get_it_is_shown() {
     for node in [eu, us] {
         node.end().await;
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn unusable_bundle_raises_a_warning() {
+    let world = World::new();
+    let eu = world.start("eu-1", Some(1), 1, "").await;
+    // The blob bypasses the upload check, like a bundle in the format of a newer release.
+    let bytes = b"no bundle".to_vec();
+    let hash = *blake3::hash(&bytes).as_bytes();
+    let register = Command::RegisterBundle { hash, evidence: "test".into() };
+    let Reply::Version(version) = eu.member.propose(register).await.unwrap() else { panic!() };
+    eu.rollout.core.get().unwrap().put(bytes).await.unwrap();
+    eu.done(shadow(version)).await;
+    let expected = format!("cannot use model bundle {version}");
+    until("it warns", || eu.rollout.warnings().concat().contains(&expected)).await;
+    eu.end().await;
 }

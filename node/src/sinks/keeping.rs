@@ -8,7 +8,7 @@ use super::told::{Entry, News, State, Told};
 use crate::datapath::ClusterView;
 use crate::host::documents::Documents;
 use crate::host::notes::{Error, Notes};
-use crate::monitor::Losses;
+use crate::monitor::{Loss, Losses};
 use crate::report::words::time;
 use crate::rollout::asking;
 use actors::ports::Clock;
@@ -186,6 +186,7 @@ impl Sinks {
         let named = self.named();
         let known = named.get(name).map(|(hash, _)| self.config(name, hash));
         if known.is_none() && named.len() >= TARGETS {
+            self.needs.losses.record(Loss::CommandOverLimit, 1);
             return Err(format!("a cluster has up to {TARGETS} targets: remove one first"));
         }
         let old = match known {

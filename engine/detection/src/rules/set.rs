@@ -117,6 +117,8 @@ pub struct Matched {
     pub hits: Vec<RuleHit>,
     /// What correlations want to know of it, if any does.
     pub correlation: Option<CorrelationInput>,
+    /// The number of indicator hits beyond the limit for one event.
+    pub dropped_hits: usize,
 }
 
 /// A set of rules, immutable and shared by all shards.
@@ -330,7 +332,9 @@ impl RuleSet {
                 input.hosts = Some((system, Box::new(more)));
             }
         }
-        matched.hits.extend(self.indicators.hits(view.event()));
+        let (hits, dropped) = self.indicators.hits(view.event());
+        matched.hits.extend(hits);
+        matched.dropped_hits = dropped;
         matched
     }
 
@@ -360,7 +364,8 @@ impl RuleSet {
         }
         hits.sort_by_key(|(place, _)| *place);
         let correlation = (!fed.is_empty()).then(|| self.input(view, fed));
-        Matched { hits: hits.into_iter().map(|(_, hit)| hit).collect(), correlation }
+        let hits = hits.into_iter().map(|(_, hit)| hit).collect();
+        Matched { hits, correlation, dropped_hits: 0 }
     }
 
     fn input(&self, view: &EventView<'_>, mut rules: Vec<u32>) -> CorrelationInput {
