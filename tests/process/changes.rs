@@ -2,7 +2,7 @@
 
 use crate::api::{ask, kill};
 use crate::cluster::{Up, leader, ports, run, text, until};
-use crate::limits::{key, metrics, value, warnings};
+use crate::limits::{key, lost, metrics, value, warnings};
 use serde_json::{Value, json};
 use std::path::Path;
 
@@ -80,12 +80,26 @@ fn change_that_times_out_has_an_unknown_outcome() {
     let (at, port) = (&folder.path().canonicalize().unwrap(), ports(18));
     let _up = Up::start(at, port, &[]);
     write_playbook(at, port);
+    std::fs::write(at.join("list.txt"), "203.0.113.9\n").unwrap();
     let leader = until("a leader", || leader(at));
     for name in ["eu-1", "us-1", "ap-1"].into_iter().filter(|name| *name != leader) {
         kill(at, name);
     }
-    let error = text(&run(at, &["playbook", "publish", "hook.json"]).stderr);
-    assert!(error.contains("outcome unknown") && !error.contains("refused:"), "{error}");
+    // The commands run together, so that all reach the leader before it notices the failures.
+    std::thread::scope(|scope| {
+        for command in [
+            "playbook publish hook.json",
+            "indicators add feed list.txt --cluster watchfire-cluster/operator.toml",
+            "access key late --role viewer",
+            "cluster flag colour blue",
+        ] {
+            scope.spawn(move || {
+                let error = text(&run(at, &command.split(' ').collect::<Vec<_>>()).stderr);
+                let is_unknown = error.contains("outcome unknown") && !error.contains("refused:");
+                assert!(is_unknown, "{command}: {error}");
+            });
+        }
+    });
 }
 
 #[test]
@@ -123,6 +137,7 @@ fn waiting_runs_hide_secrets_and_leave_room_for_urgent_ones() {
     let exported = metrics(port, &viewer);
     assert_eq!(value(&exported, "watchfire_runs_unfinished"), Some(192.0));
     assert_eq!(value(&exported, "watchfire_api_keys"), Some(2.0));
+    assert_eq!(lost(&exported, "command_over_limit"), Some(1.0));
     assert!(warnings(at).contains("192 of at most 256 playbook runs are unfinished"));
     assert!(start("urgent", false).0 < 300);
 }

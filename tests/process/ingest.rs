@@ -19,7 +19,7 @@ use std::time::Duration;
 const LOGS: &str = "/api/v1/logs";
 const HEC: &str = "/services/collector/event";
 
-/// A cluster's directory, ports and keys.
+/// The directory, ports and keys of a three-node cluster.
 struct Site {
     _directory: tempfile::TempDir,
     at: PathBuf,
@@ -29,10 +29,10 @@ struct Site {
 }
 
 impl Site {
-    fn start(options: &[&str]) -> (Self, Up) {
+    fn start() -> (Self, Up) {
         let directory = tempfile::tempdir().unwrap();
         let (at, port) = (directory.path().canonicalize().unwrap(), ports(3));
-        let up = Up::start(&at, port, options);
+        let up = Up::start(&at, port, &[]);
         let (shipper, viewer) = (key(&at, "shipper"), key(&at, "viewer"));
         (Self { _directory: directory, at, port, shipper, viewer }, up)
     }
@@ -65,8 +65,8 @@ impl Site {
     }
 
     /// Waits until the nodes have analyzed exactly `count` events since their start.
-    fn expect_events(&self, nodes: &[u16], count: u64) {
-        let total = || nodes.iter().map(|n| self.metric(*n, "watchfire_events_total")).sum::<u64>();
+    fn expect_events(&self, count: u64) {
+        let total = || (0..3).map(|n| self.metric(n, "watchfire_events_total")).sum::<u64>();
         assert_eq!(
             until("the events are counted", || Some(total()).filter(|n| *n >= count)),
             count
@@ -117,18 +117,18 @@ fn gzip(bytes: &[u8]) -> Vec<u8> {
 
 #[test]
 fn identical_requests_without_a_key_are_all_analyzed() {
-    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let (site, _up) = Site::start();
     let event = json!({ "event": failure("198.51.100.7", 0) }).to_string();
-    for _ in 0..80 {
-        assert_eq!(site.post(0, HEC, "", event.as_bytes()).0, 200);
+    for number in 0..80 {
+        assert_eq!(site.post(number % 3, HEC, "", event.as_bytes()).0, 200);
     }
-    site.expect_events(&[0], 80);
+    site.expect_events(80);
     site.findings("198.51.100.7");
 }
 
 #[test]
 fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
-    let (site, up) = Site::start(&[]);
+    let (site, up) = Site::start();
     let mut nodes = Nodes::take_over(up, &site.at);
     let (log, first) = (attack("198.51.100.7", 100), "Idempotency-Key: 1\r\n");
     let document = json!({ "message": failure("198.51.100.8", 0) });
@@ -137,7 +137,7 @@ fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
         assert_eq!(site.post(node, LOGS, first, log.as_bytes()).1["events"], 100);
         assert_eq!(site.post(node, "/_bulk", "", bulk.as_bytes()).1["errors"], false);
     }
-    site.expect_events(&[0, 1, 2], 101);
+    site.expect_events(101);
     let duplicates =
         "watchfire_ingest_rejected_total{source=\"http:shipper\",reason=\"duplicate\"}";
     assert_eq!(site.metric(1, duplicates), 101);
@@ -148,12 +148,12 @@ fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
     assert_eq!(site.post(0, LOGS, first, log.as_bytes()).1["events"], 100);
     // The same key with other records is another request.
     site.post(0, LOGS, first, attack("198.51.100.9", 7).as_bytes());
-    site.expect_events(&[0, 1, 2], 7);
+    site.expect_events(7);
 }
 
 #[test]
 fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
-    let (site, up) = Site::start(&[]);
+    let (site, up) = Site::start();
     let mut nodes = Nodes::take_over(up, &site.at);
     let address = "198.51.100.7";
     // Long lines make the request span many chunks, between which the node can be killed.
@@ -178,7 +178,7 @@ fn request_interrupted_by_a_kill_counts_once_when_retried_elsewhere() {
 
 #[test]
 fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
-    let (site, up) = Site::start(&[]);
+    let (site, up) = Site::start();
     let mut nodes = Nodes::take_over(up, &site.at);
     let log = Conn::log(7, 0.2, false, 50);
     let rows = log.strip_prefix(HEADER).unwrap().as_bytes();
@@ -199,7 +199,7 @@ fn zeek_header_applies_at_other_nodes_and_after_a_restart() {
 
 #[test]
 fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
-    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let (site, _up) = Site::start();
     let wide = failure("198.51.100.7", 0).replace('\n', &(" ".repeat(100_000) + "\n"));
     let body = [wide.repeat(170), "x".repeat(1_200_000), "\n".into(), wide.repeat(170)].concat();
     assert!(body.len() > 32 << 20);
@@ -219,7 +219,7 @@ fn large_body_is_accepted_and_only_its_oversized_line_rejected() {
 
 #[test]
 fn each_protocol_names_the_cause_when_nothing_is_parsed() {
-    let (site, _up) = Site::start(&["--regions", "eu"]);
+    let (site, _up) = Site::start();
     let (status, problem) = site.post(0, LOGS, "", b"not a log\n");
     assert_eq!(status, 422);
     assert!(problem["detail"].as_str().unwrap().contains("no known format"), "{problem}");
@@ -241,7 +241,7 @@ fn each_protocol_names_the_cause_when_nothing_is_parsed() {
 
 #[test]
 fn local_times_follow_the_zone_of_key_request_listener_and_file() {
-    let (site, up) = Site::start(&["--regions", "eu"]);
+    let (site, up) = Site::start();
     let syslog = ports(2);
     std::fs::write(site.at.join("auth.log"), attack("198.51.100.4", 100)).unwrap();
     site.configure(&format!(
@@ -269,4 +269,17 @@ fn local_times_follow_the_zone_of_key_request_listener_and_file() {
         assert!(finding.contains(&format!("-01-05T{hour:02}:0")), "{hour}: {finding}");
     }
     assert_eq!(site.post(0, "/api/v1/logs?timezone=Mars", "", b"").0, 400);
+}
+
+#[test]
+fn rate_limited_sender_is_counted_and_named() {
+    let (site, _up) = Site::start();
+    let (headers, line) = (format!("{}\r\n", site.shipper), failure("192.0.2.1", 0));
+    // Requests with an unknown time zone fail at once, so they drain the bucket on any machine.
+    let send = || post(site.port + 1, "/api/v1/logs?timezone=Mars", &headers, line.as_bytes());
+    until("the rate limit applies", || (0..300).find(|_| send().is_some_and(|it| it.0 == 429)));
+    assert_eq!(site.metric(1, "watchfire_losses_total{kind=\"api_rate_limited\"}"), 1);
+    let warnings = warnings(&site.at);
+    assert!(warnings.contains("(api_rate_limited)"), "{warnings}");
+    assert!(warnings.contains("http:shipper: a request was refused: too many"), "{warnings}");
 }

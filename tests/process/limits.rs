@@ -2,6 +2,8 @@
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
+use crate::command::watchfire;
+use crate::floods::{failure, json as json_output, output, sshd};
 use flate2::Compression;
 use flate2::write::GzEncoder;
 use node::monitor::Loss;
@@ -10,6 +12,7 @@ use std::collections::BTreeSet;
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};
 use std::path::Path;
+use std::process::Stdio;
 
 /// Returns the `/metrics` text of the node at `port`. `auth` is a whole header line.
 pub fn metrics(port: u16, auth: &str) -> String {
@@ -91,15 +94,19 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
     let config = std::fs::read_to_string(file("eu-1.toml")).unwrap();
     std::fs::write(file("eu-1.toml"), config + &traces).unwrap();
     std::fs::write(file("eu-1/audit.jsonl"), "damaged\nlines\n").unwrap();
-    let _up = Up::start(at, port, &["--regions", "eu"]);
+    let mut node = watchfire(at);
+    node.args(["node", "--while-stdin", "--config"]).arg(file("eu-1.toml"));
+    node.env("OTEL_BSP_MAX_QUEUE_SIZE", "1").stdin(Stdio::piped());
+    let log = std::fs::File::create(file("eu-1.log")).unwrap();
+    let _node = Up { child: node.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap() };
     let automatic = "[[automatic]]\nplaybook = \"missing\"\nseverity = \"medium\"\n";
     std::fs::write(at.join("response.toml"), automatic).unwrap();
     until("responses are set up", || {
         run(at, &["respond", "setup", "response.toml"]).status.success().then_some(())
     });
 
-    let kinds = ["trace_export_failed", "automatic_response_failed"];
-    until("both are counted", || {
+    let kinds = ["trace_export_failed", "trace_span_dropped", "automatic_response_failed"];
+    until("all are counted", || {
         let cleared = json!({
             "EventTime": jiff::Timestamp::now().to_string(), "Hostname": "ws1.example",
             "EventID": 1102, "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
@@ -114,6 +121,101 @@ fn losses_of_several_subsystems_reach_metrics_status_and_log() {
         assert!(warnings.contains(&format!("({kind})")), "{warnings}");
         assert_eq!(log.matches(kind).count(), 1, "{log}");
     }
+}
+
+#[test]
+fn refusals_at_limits_reach_metrics_and_status() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(14));
+    let _up = Up::start(at, port, &[]);
+    let auth = key(at, "admin");
+    let create_key = |number: u16| {
+        let body = json!({ "name": format!("key-{number}"), "role": "viewer" });
+        let response = || ask(port + number % 3, "POST /api/v1/keys", &auth, &body);
+        until("an answer", || response().filter(|it| ![401, 429].contains(&it.0))).0
+    };
+    std::thread::scope(|scope| {
+        for first in 1..8 {
+            let create = move || (first..512).step_by(7).all(|number| create_key(number) < 300);
+            scope.spawn(move || assert!(create()));
+        }
+    });
+    assert_eq!(create_key(512), 409);
+    let long = json!({ "password": "x".repeat(100_000) });
+    until("a long body is refused", || {
+        ask(port, "POST /api/v1/sessions", &auth, &long).filter(|it| it.0 == 413)
+    });
+    let idle: Vec<_> = (0..300).map(|_| TcpStream::connect(("127.0.0.1", port)).unwrap()).collect();
+
+    let total = |kind| -> f64 {
+        (port..port + 3).filter_map(|node| lost(&metrics(node, &auth), kind)).sum()
+    };
+    let kinds = ["command_over_limit", "api_body_too_large", "peer_connection_dropped"];
+    until("all are counted", || kinds.iter().all(|kind| total(kind) > 0.0).then_some(()));
+    drop(idle);
+    assert_eq!(total("command_over_limit"), 1.0);
+    let warnings = warnings(at);
+    assert!(kinds.iter().all(|kind| warnings.contains(kind)), "{warnings}");
+    assert!(warnings.contains("512 of at most 512 API keys"), "{warnings}");
+}
+
+/// Writes `list.txt` with eleven addresses, and `many.log` with one record that has all of them.
+fn write_indicator_logs(at: &Path) {
+    let addresses: Vec<_> = (1..12).map(|host| format!("45.9.0.{host}")).collect();
+    std::fs::write(at.join("list.txt"), addresses.join("\n")).unwrap();
+    let process = json!({
+        "UtcTime": "2026-01-05 10:00:00.000", "Hostname": "ws1.example", "EventID": 1,
+        "Channel": "Microsoft-Windows-Sysmon/Operational", "Image": "C:\\tool.exe",
+        "CommandLine": addresses.join(" "),
+    });
+    std::fs::write(at.join("many.log"), format!("{process}\n")).unwrap();
+}
+
+#[test]
+fn detect_summary_counts_its_losses() {
+    let folder = tempfile::tempdir().unwrap();
+    let at = folder.path();
+    write_indicator_logs(at);
+    output(at, &["indicators", "add", "feed", "list.txt"]);
+    let summary = json_output(at, &["detect", "--json", "many.log"]);
+    assert_eq!(summary["losses"], json!({ "indicator_hit_dropped": 3 }));
+
+    // Each day is a further timeline of the same address, on a host with its own clock.
+    let days = (0..8).map(|day| {
+        sshd(-day * 86_400, &format!("web{day}"), "Failed password for root from 45.2.0.3")
+    });
+    std::fs::write(at.join("days.log"), failure(0, "45.2.0.3") + &days.collect::<String>())
+        .unwrap();
+    let mut detect = watchfire(at);
+    detect.args(["detect", "--no-state", "-"]);
+    let summary = detect.stdin(std::fs::File::open(at.join("days.log")).unwrap()).output().unwrap();
+    assert!(text(&summary.stdout).contains("windows cleared"), "{summary:?}");
+}
+
+#[test]
+fn three_nodes_warn_of_dropped_hits_and_of_an_unusable_list() {
+    let folder = tempfile::tempdir().unwrap();
+    let (at, port) = (folder.path(), ports(14));
+    write_indicator_logs(at);
+    let _up = Up::start(at, port, &[]);
+    let auth = key(at, "admin");
+    let add = |name| {
+        let cluster = "watchfire-cluster/operator.toml";
+        let arguments = ["indicators", "add", name, "list.txt", "--cluster", cluster];
+        until("the list is added", || run(at, &arguments).status.success().then_some(()));
+    };
+    add("feed");
+    let record = serde_json::from_slice(&std::fs::read(at.join("many.log")).unwrap()).unwrap();
+    until("the dropped hits are reported", || {
+        ask(port, "POST /api/v1/logs", &auth, &record)?;
+        warnings(at).contains("(indicator_hit_dropped)").then_some(())
+    });
+
+    let blocked = at.join("watchfire-cluster/ap-1/agreed/indicators/second.jsonl");
+    std::fs::create_dir_all(blocked).unwrap();
+    add("second");
+    let expected = "this node does not use indicators/second.jsonl";
+    until("the list is reported", || warnings(at).contains(expected).then_some(()));
 }
 
 #[test]

@@ -41,7 +41,7 @@ fn count(all: &[String], source: &str, outcome: &str) -> u64 {
 
 #[test]
 fn received_equals_analyzed_plus_rejected_for_each_source() {
-    let (site, up) = Site::start(&[]);
+    let (site, up) = Site::start();
     let (syslog, splunk) = (ports(2), key(&site.at, "platform-operator"));
     site.configure(&format!("[[syslog]]\nlisten = \"127.0.0.1:{syslog}\"\n"));
     let bus = Bus::start(&site, "", 60);
@@ -87,5 +87,5 @@ fn received_equals_analyzed_plus_rejected_for_each_source() {
         assert!(["malformed", "oversized", "linux smtpd"].into_iter().all(of_source), "{warnings}");
     }
     // The pipeline's own count confirms the accounting. It includes the unsupported records.
-    site.expect_events(&[0, 1, 2], 52 * BATCHES * sources.len() as u64);
+    site.expect_events(52 * BATCHES * sources.len() as u64);
 }

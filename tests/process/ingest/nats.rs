@@ -62,25 +62,25 @@ impl Bus {
 
 #[test]
 fn backlog_over_the_byte_limit_of_a_pull_counts_once() {
-    let (site, up) = Site::start(&["--regions", "eu"]);
+    let (site, up) = Site::start();
     let Some(bus) = Bus::start(&site, "", 60) else { return };
     let wide = |n| failure("198.51.100.7", n).replace('\n', &(" ".repeat(70_000) + "\n"));
     bus.publish((0..300).map(wide));
     let _nodes = Nodes::take_over(up, &site.at);
-    site.expect_events(&[0], 300);
+    site.expect_events(300);
     assert_eq!(site.metric(0, "watchfire_ingest_errors_total{source=\"nats:logs\"}"), 0);
 }
 
 #[test]
 fn redelivered_messages_count_once_after_a_kill() {
-    let (site, up) = Site::start(&[]);
+    let (site, up) = Site::start();
     // The server never receives an acknowledgement, so it redelivers everything.
     let deaf = "no_auth_user: u\nauthorization { users: [\n\
                 { user: u, password: p, permissions: { publish: { deny: \"$JS.ACK.>\" } } }\n] }";
     let Some(bus) = Bus::start(&site, deaf, 1) else { return };
     bus.publish(attack("198.51.100.7", 100).lines().map(str::to_owned));
     let mut nodes = Nodes::take_over(up, &site.at);
-    site.expect_events(&[0, 1, 2], 100);
+    site.expect_events(100);
     let verdicts = |address| site.findings(address)[0]["verdicts"].as_u64().unwrap();
 
     nodes.kill("eu-1");
