@@ -227,8 +227,8 @@ impl World {
             profile: Profile::LAN,
             seeds: if founds { vec![] } else { vec!["eu-1".into()] },
             data: Arc::new(Silent),
-            models: Arc::new(Silent),
-            actors: Arc::new(Silent),
+            bulk: Arc::new(Silent),
+            services: Arc::default(),
             nonce: id,
             clock: Arc::new(TokioClock::start()),
         };

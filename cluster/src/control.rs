@@ -93,13 +93,13 @@ pub enum ControlRequest {
         /// What would be ordered.
         order: Option<Order>,
     },
-    /// Something about bundles of models and playbooks, which the layer above reads.
+    /// A call in the format of older releases; see [`crate::rpc`].
     Models(Vec<u8>),
     /// Names that are barred. The leader answers.
     Barred,
     /// Threats that an analyst classified, as the node that is asked has them.
     Labelled(Box<Query>),
-    /// Something about the actors of nodes, which the layer above reads.
+    /// A call of the service `actors` in the format of older releases.
     Actors(Vec<u8>),
     /// The timeouts of consensus of who asks, by name: those of the other side are wanted.
     Profile(String),
@@ -133,6 +133,8 @@ pub enum ControlRequest {
         /// The change.
         said: Box<Said>,
     },
+    /// Calls a service of the node; see [`crate::rpc`].
+    Call { service: String, body: Vec<u8> },
 }
 
 /// What a node says.
@@ -185,6 +187,8 @@ pub enum ControlResponse {
     Reach(Box<Reach>),
     /// The node's release and feature level.
     Capabilities(Capabilities),
+    /// The result of a [`ControlRequest::Call`].
+    Return(Vec<u8>),
 }
 
 /// What a node supports. Every later release must decode this, so its fields never change.

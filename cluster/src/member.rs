@@ -22,6 +22,7 @@ use crate::control::{self, Connections, ControlRequest, ControlResponse, MemberV
 use crate::coordinator::Clock;
 use crate::fabric::{Answer, Credentials, Fabric, Gate, Listener};
 use crate::replication::{self, Replication, Wall};
+use crate::rpc::Registry;
 use crate::seldom::Seldom;
 use asking::Asking;
 use gossip::{peers, replication_of};
@@ -85,10 +86,10 @@ pub struct Parts {
     pub seeds: Vec<String>,
     /// Answers what is asked on the data lane.
     pub data: Arc<dyn Answer>,
-    /// Answers what is asked on the bulk lane, and about models on the control lane.
-    pub models: Arc<dyn Answer>,
-    /// Answers what is asked about actors on the control lane.
-    pub actors: Arc<dyn Answer>,
+    /// Handles the bulk lane.
+    pub bulk: Arc<dyn Answer>,
+    /// The services that can be called on the control lane.
+    pub services: Arc<Registry>,
     /// Drawn at random.
     pub nonce: u64,
     /// Leases and silence are measured by it.
@@ -147,8 +148,8 @@ pub(crate) struct Inner {
     gate: OnceLock<std::sync::Weak<Gate>>,
     data: Arc<dyn Answer>,
     part: coordination::Part,
-    models: Arc<dyn Answer>,
-    actors: Arc<dyn Answer>,
+    bulk: Arc<dyn Answer>,
+    services: Arc<Registry>,
 }
 
 /// Asks the cluster for an id of the node that will listen at `address`.
@@ -204,8 +205,8 @@ impl Member {
                 over_limit: AtomicU64::new(0),
                 gate: OnceLock::new(),
                 data: parts.data,
-                models: parts.models,
-                actors: parts.actors,
+                bulk: parts.bulk,
+                services: parts.services,
                 part: coordination::Part::new(me.id, me.incarnation, parts.clock),
                 me,
                 fabric,

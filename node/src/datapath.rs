@@ -25,13 +25,11 @@ pub mod message;
 pub mod registers;
 mod sharing;
 mod split;
-mod view;
 
 pub use engine::Error;
 pub use events::read as read_events;
 pub use hours::history;
 pub use split::{Portion, Route, messages, parts, split};
-pub use view::{ClusterView, Owner, Peer};
 
 use crate::accounting::IngestStats;
 use crate::assembly::{Around, EDGE, Forecasts, LEARNING, Node, Parts, References, start_all};
@@ -48,6 +46,7 @@ use checkpoints::Checkpoints;
 use cluster::BoxFuture;
 use cluster::fabric::{Answer, Caller, Fabric, Lane, Permission, Resource, Who};
 use cluster::replication::Replication;
+use cluster::topology::ClusterView;
 use detection::rules::RuleSet;
 use engine::{Engine, Making};
 use hours::Counted;

@@ -16,7 +16,6 @@ pub mod explanation;
 pub mod feeding;
 pub mod findings;
 pub mod forecasting;
-pub mod framing;
 pub mod gateway;
 pub mod health;
 pub mod host;

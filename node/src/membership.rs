@@ -5,7 +5,6 @@ pub mod config;
 mod detecting;
 mod founding;
 mod services;
-mod view;
 
 use crate::api::{Agreement, Api, Shared, Uploads};
 use crate::datapath::DataPath;
@@ -25,6 +24,7 @@ use cluster::consensus::{Others, Storage};
 use cluster::fabric::{Credentials, Delay, Fabric};
 use cluster::member::{self, Me, Parts};
 use cluster::replication;
+use cluster::rpc::Registry;
 use config::{NodeConfig, OperatorConfig};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -33,7 +33,6 @@ use store::Store;
 
 pub use detecting::{Detecting, detect};
 pub use services::services;
-pub use view::cluster_view;
 
 pub use cluster::consensus::Fatal;
 pub use cluster::control::{
@@ -201,6 +200,7 @@ pub struct Running {
     pub changed: Changed,
     /// Collects losses, warnings and metrics.
     pub monitor: Arc<Monitor>,
+    registry: Arc<Registry>,
     who: Who,
 }
 
@@ -262,7 +262,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         };
         let mut seeds = config.seeds.clone();
         seeds.retain(|seed| *seed != me.address);
-        let (data, models, steward): (Arc<DataPath>, Arc<Rollout>, Arc<Steward>) =
+        let (data, models, registry): (Arc<DataPath>, Arc<Rollout>, Arc<Registry>) =
             Default::default();
         let parts = Parts {
             fabric: Arc::clone(&fabric),
@@ -274,8 +274,8 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             profile: config.profile().unwrap_or(cluster::consensus::Profile::LAN),
             seeds,
             data: data.clone(),
-            models: models.clone(),
-            actors: steward.clone(),
+            bulk: models.clone(),
+            services: Arc::clone(&registry),
             nonce: random(),
             clock: Arc::new(BootClock::start()),
         };
@@ -298,7 +298,8 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             data,
             gateway,
             models,
-            steward,
+            steward: Arc::default(),
+            registry,
             api,
             fabric,
             traces,

@@ -27,12 +27,14 @@ mod starting;
 
 pub use outside::Outside;
 
-use crate::datapath::ClusterView;
+use crate::host::documents::{DocumentOwner, RESPONSE_CONFIG};
 use actors::losses::Losses;
 use actors::ports::Clock;
 use actors::service::{Service, state};
+use cluster::BoxFuture;
 use cluster::member::View;
 use cluster::replication::{Record, Replication};
+use cluster::topology::ClusterView;
 use config::Config;
 use futures_util::FutureExt as _;
 use known::Known;
@@ -81,16 +83,6 @@ pub struct Needs {
     pub outside: Arc<dyn Outside>,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
-}
-
-/// What the audit log has of a request that changes something.
-pub fn noted(ask: &Ask) -> Option<String> {
-    Some(match ask {
-        Ask::Begin(begin, _) => format!("RunPlaybook {}", begin.playbook),
-        Ask::Answer { run, reply, .. } => format!("AnswerRun {run} {}", reply.answer.name()),
-        Ask::Stop { run, .. } => format!("UndoRun {run}"),
-        _ => return None,
-    })
 }
 
 /// Runs playbooks, and answers about them.
@@ -169,7 +161,7 @@ impl Responses {
 
     /// What the site has said of responses. Nothing is done before it has, nor before it came here.
     fn config(&self) -> Option<Arc<Config>> {
-        let hash = |log: &ControlLog| Some(log.documents().all().get(config::NAME)?.hash);
+        let hash = |log: &ControlLog| Some(log.documents().all().get(RESPONSE_CONFIG)?.hash);
         let hash = self.needs.view.read(hash).flatten()?;
         let mut config = lock(&self.config);
         if let Some((known, config)) = &*config
@@ -215,5 +207,19 @@ impl Responses {
     /// The runs that are agreed on, by id.
     fn runs(&self) -> BTreeMap<Text, regions::control_log::Run> {
         self.needs.view.read(|log| log.runs().all().clone()).unwrap_or_default()
+    }
+}
+
+impl DocumentOwner for Responses {
+    fn owns(&self, name: &str) -> bool {
+        name == RESPONSE_CONFIG
+    }
+
+    fn prepare<'a>(
+        self: Arc<Self>,
+        _: &'a str,
+        text: &'a [u8],
+    ) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move { Config::read(text).map(drop) })
     }
 }

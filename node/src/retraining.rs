@@ -14,7 +14,6 @@ mod scoring;
 mod training;
 pub mod words;
 
-use crate::datapath::ClusterView;
 use crate::host::recent;
 use actors::detection::models::ModelHost;
 use actors::detection::watch::Watch;
@@ -23,6 +22,7 @@ use actors::service::{Service, state};
 use cluster::fabric::Fabric;
 use cluster::member::{Me, View};
 use cluster::replication::Replication;
+use cluster::topology::ClusterView;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::tally::Digest;

@@ -27,25 +27,23 @@ mod uploads;
 pub use cacao::playbook_name;
 pub use documents::Given;
 
-use crate::host::documents::is_private;
+use crate::host::documents::{DocumentOwner, is_private};
 use crate::monitor::control_log::Usage;
 use crate::monitor::{Loss, Losses, Reporter};
-use crate::responding::{self, Responses};
-use crate::retraining::Retraining;
-use crate::sinks::Sinks;
 use actors::detection::models::ModelHost;
 use actors::detection::watch::Watch;
 use actors::ports::Clock;
 use actors::service::{Service, state};
 use actors::supervise::Fatal;
-use blobs::{Blobs, told};
+use blobs::Blobs;
 use cluster::BoxFuture;
-use cluster::fabric::{Answer, Caller, Fabric, Lane, Permission, Resource, Who};
+use cluster::fabric::{Answer, Caller, Fabric, Permission, Resource, Who};
 use cluster::member::{Me, View};
+use cluster::rpc::{self, Message as _};
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use leading::Heard;
-use message::{ModelRequest, ModelResponse};
+use message::{Framed, ModelRequest, ModelResponse};
 use regions::control_log::{ControlLog, Hash};
 use shadowing::Shadowing;
 use std::collections::BTreeMap;
@@ -72,12 +70,8 @@ pub struct Needs {
     pub budget: Budget,
     /// Rules and indicators that all nodes got.
     pub given: Arc<Mutex<Given>>,
-    /// Answers about the targets that are told of findings.
-    pub sinks: Arc<Sinks>,
-    /// Answers about runs of playbooks.
-    pub responses: Arc<Responses>,
-    /// Keeps rows, and answers about learning.
-    pub retraining: Arc<Retraining>,
+    /// The subsystems that own documents other than rules and indicators.
+    pub document_owners: Vec<Arc<dyn DocumentOwner>>,
     /// The clocks.
     pub clock: Arc<dyn Clock>,
     /// Counts refused uploads.
@@ -162,19 +156,18 @@ impl Rollout {
     pub fn begin(&self, needs: Needs) -> Arc<dyn Watch> {
         let (clock, host) = (Arc::clone(&needs.clock), needs.host.clone());
         let shadowing = Arc::new(Shadowing::new(needs.budget, clock, host));
-        let watches: [Arc<dyn Watch>; 2] = [shadowing.clone(), needs.retraining.clone()];
         let core = Core {
             blobs: Blobs::new(Arc::clone(&needs.store)),
             held: Mutex::default(),
             using: Mutex::default(),
-            shadowing,
+            shadowing: Arc::clone(&shadowing),
             heard: Mutex::default(),
             fetched: Notify::new(),
             needs,
         };
         // It begins once.
         let _ = self.core.set(core);
-        Arc::new(watches)
+        shadowing
     }
 
     /// Follows what is agreed on, and leads rollouts while this node does, for as long as it is
@@ -214,66 +207,8 @@ impl Rollout {
             .showing(state(move || shown.core.get().and_then(Core::standing)))
     }
 
-    async fn answer_to(&self, caller: &Caller, request: &[u8]) -> Vec<u8> {
-        let refused = |reason: String| told(&ModelResponse::Refused(reason), &[]);
-        let Some(core) = self.core.get() else {
-            return refused("this node's detection is starting; ask again".into());
-        };
-        let (ask, behind) = match message::decode(request) {
-            Ok(decoded) => decoded,
-            Err(error) => return refused(format!("not a message: {error}")),
-        };
-        let may = |resource| caller.may(Permission::Write(resource));
-        let needed = match ask {
-            ModelRequest::Register { .. } => Permission::Write(Resource::Bundles),
-            ModelRequest::Publish { .. } | ModelRequest::Give { .. } => {
-                Permission::Write(Resource::Playbooks)
-            }
-            // What is handed over takes room from others, and may be either.
-            ModelRequest::Hand { .. } if may(Resource::Playbooks).is_err() => {
-                Permission::Write(Resource::Bundles)
-            }
-            _ => Permission::Read,
-        };
-        if let Err(reason) = caller.may(needed) {
-            return refused(reason);
-        }
-        let by = caller.operator().unwrap_or_default();
-        let change = match &ask {
-            ModelRequest::Register { .. } => Some("RegisterBundle".to_owned()),
-            ModelRequest::Publish { .. } => Some("PublishPlaybook".to_owned()),
-            ModelRequest::Give { name, .. } => Some(format!("GiveDocument {name}")),
-            _ => None,
-        };
-        if let ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. } = ask {
-            let for_nodes = caller.lane == Lane::Bulk;
-            let is_known = |log: &ControlLog| {
-                is_document(log, &hash, for_nodes)
-                    || for_nodes && is_playbook(log, &hash)
-                    || (for_nodes || may(Resource::Bundles).is_ok()) && is_bundle(log, &hash)
-            };
-            return match core.needs.view.read(is_known) {
-                Some(true) => core.blobs.answer(ask).await,
-                _ if for_nodes => told(&ModelResponse::NotHere, &[]),
-                _ => refused("playbooks are for nodes, models also for who may change them".into()),
-            };
-        }
-        if caller.lane != Lane::Control {
-            return refused("that is not asked here".into());
-        }
-        match ask {
-            ModelRequest::Sinks => return about_sinks(core, caller, behind).await,
-            ModelRequest::Responses => return about_responses(core, caller, behind).await,
-            ModelRequest::Learning => return about_learning(core, caller, behind).await,
-            _ => {}
-        }
-        let said = self.done(core, caller, ask, behind).await;
-        let said = said.unwrap_or_else(ModelResponse::Refused);
-        // What nodes hand over was asked for through their API, which has noted it.
-        if let Some(change) = change.filter(|_| !by.is_empty()) {
-            core.needs.view.note(by, &change, &format!("{said:?}")).await;
-        }
-        told(&said, &[])
+    fn core(&self) -> Result<&Core, rpc::Error> {
+        self.core.get().ok_or_else(|| rpc::Error::rejected("this node is starting; retry"))
     }
 
     /// What an operator or a node asked for, who may.
@@ -283,11 +218,11 @@ impl Rollout {
         caller: &Caller,
         ask: ModelRequest,
         behind: &[u8],
-    ) -> Result<ModelResponse, String> {
+    ) -> Result<ModelResponse, rpc::Error> {
         let by = caller.operator().unwrap_or_default();
         let whole = |upload, hash| {
             let taken = self.uploads.take(upload, hash);
-            taken.ok_or("it did not come whole: hand it over again")
+            taken.ok_or_else(|| rpc::Error::rejected("the upload is incomplete; start it again"))
         };
         match ask {
             ModelRequest::Hand { upload, offset } => {
@@ -295,7 +230,7 @@ impl Rollout {
                 // An upload fails here if it is too large or was displaced by newer ones.
                 let taken = self.uploads.hand(upload, offset, behind, now);
                 core.needs.losses.record(Loss::CommandOverLimit, u64::from(taken.is_err()));
-                taken.map(|()| ModelResponse::Taken)
+                taken.map(|()| ModelResponse::Taken).map_err(rpc::Error::Rejected)
             }
             ModelRequest::Register { upload, hash, auto } => {
                 core.register(hash, whole(upload, hash)?, auto, by).await
@@ -306,66 +241,100 @@ impl Rollout {
             ModelRequest::Give { upload, hash, name, expected } => {
                 core.give(name, expected, (hash, whole(upload, hash)?), by).await
             }
-            ModelRequest::Documents => core.documents(),
+            ModelRequest::Documents => core.documents().map_err(rpc::Error::Rejected),
             ModelRequest::Standing => core
                 .standing()
                 .map(Box::new)
                 .map(ModelResponse::Standing)
-                .ok_or("it is about to end".into()),
+                .ok_or_else(|| rpc::Error::rejected("this node is shutting down")),
             ModelRequest::Report(reports) => match &caller.identity.who {
-                Who::Node { name, .. } => core.hear(name, reports).map(|()| ModelResponse::Taken),
-                Who::Operator { .. } => Err("an operator is no node".into()),
+                Who::Node { name, .. } => core
+                    .hear(name, reports)
+                    .map(|()| ModelResponse::Taken)
+                    .map_err(rpc::Error::Rejected),
+                Who::Operator { .. } => Err(rpc::Error::rejected("only nodes send reports")),
             },
-            // These are answered before.
-            ModelRequest::Has(_)
-            | ModelRequest::Piece { .. }
-            | ModelRequest::Sinks
-            | ModelRequest::Learning
-            | ModelRequest::Responses => Ok(ModelResponse::NotHere),
+            ModelRequest::Has(_) | ModelRequest::Piece { .. } => Ok(ModelResponse::NotHere),
         }
     }
 }
 
-async fn about_sinks(core: &Core, caller: &Caller, behind: &[u8]) -> Vec<u8> {
-    match serde_json::from_slice(behind) {
-        Ok(ask) => {
-            let said = core.needs.sinks.answer(caller, ask).await;
-            told(&ModelResponse::Sinks, &serde_json::to_vec(&said).unwrap_or_default())
+impl rpc::Service for Rollout {
+    const NAME: &'static str = "models";
+    type Request = Framed<ModelRequest>;
+    type Response = Framed<ModelResponse>;
+
+    fn permission(request: &Self::Request) -> Permission {
+        match request.head {
+            ModelRequest::Register { .. } => Permission::Write(Resource::Bundles),
+            ModelRequest::Publish { .. } | ModelRequest::Give { .. } => {
+                Permission::Write(Resource::Playbooks)
+            }
+            _ => Permission::Read,
         }
-        Err(error) => told(&ModelResponse::Refused(format!("not a message: {error}")), &[]),
     }
-}
 
-async fn about_learning(core: &Core, caller: &Caller, behind: &[u8]) -> Vec<u8> {
-    match core.needs.retraining.answer(caller, behind).await {
-        Ok(said) => told(&ModelResponse::Learning, &said),
-        Err(error) => told(&ModelResponse::Refused(error.to_string()), &[]),
-    }
-}
-
-/// Answers about runs of playbooks; what an operator changes is noted.
-async fn about_responses(core: &Core, caller: &Caller, behind: &[u8]) -> Vec<u8> {
-    let ask = match serde_json::from_slice(behind) {
-        Ok(ask) => ask,
-        Err(error) => {
-            return told(&ModelResponse::Refused(format!("not a message: {error}")), &[]);
+    fn audit(request: &Self::Request) -> Option<String> {
+        match &request.head {
+            ModelRequest::Register { .. } => Some("RegisterBundle".to_owned()),
+            ModelRequest::Publish { .. } => Some("PublishPlaybook".to_owned()),
+            ModelRequest::Give { name, .. } => Some(format!("GiveDocument {name}")),
+            _ => None,
         }
-    };
-    let change = caller.operator().zip(responding::noted(&ask));
-    let said = core.needs.responses.answer(caller, ask).await;
-    if let Some((by, change)) = change {
-        let outcome = match &said {
-            responding::message::Said::Failed(reason) => reason,
-            _ => "done",
-        };
-        core.needs.view.note(by, &change, outcome).await;
     }
-    told(&ModelResponse::Responses, &serde_json::to_vec(&said).unwrap_or_default())
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        Framed { head: request, body }: Self::Request,
+    ) -> BoxFuture<'_, Result<Self::Response, rpc::Error>> {
+        Box::pin(async move {
+            let core = self.core()?;
+            let may = |resource| caller.may(Permission::Write(resource));
+            match &request {
+                ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. } => {
+                    let is_readable = |log: &ControlLog| {
+                        is_document(log, hash, false)
+                            || may(Resource::Bundles).is_ok() && is_bundle(log, hash)
+                    };
+                    if core.needs.view.read(is_readable) != Some(true) {
+                        let reason = "playbooks are for nodes, models also for who may change them";
+                        return Err(rpc::Error::rejected(reason));
+                    }
+                    return core.blobs.answer(request).await;
+                }
+                // An upload displaces others, and may become a bundle or a playbook.
+                ModelRequest::Hand { .. } => {
+                    let allowed = may(Resource::Playbooks).or_else(|_| may(Resource::Bundles));
+                    allowed.map_err(rpc::Error::Rejected)?;
+                }
+                _ => {}
+            }
+            self.done(core, caller, request, &body).await.map(Framed::from)
+        })
+    }
 }
 
+/// Serves blobs to other nodes on the bulk lane.
 impl Answer for Rollout {
-    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
-        Box::pin(async move { self.answer_to(caller, &request).await })
+    fn answer<'a>(&'a self, _: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+        let serve = async move {
+            let (core, request) = (self.core()?, Framed::decode(&request)?.head);
+            let (ModelRequest::Has(hash) | ModelRequest::Piece { hash, .. }) = &request else {
+                return Err(rpc::Error::rejected("the bulk lane only serves blobs"));
+            };
+            let is_known = |log: &ControlLog| {
+                is_document(log, hash, true) || is_playbook(log, hash) || is_bundle(log, hash)
+            };
+            match core.needs.view.read(is_known) {
+                Some(true) => core.blobs.answer(request).await,
+                _ => Ok(ModelResponse::NotHere.into()),
+            }
+        };
+        Box::pin(async move {
+            let refusal = |error: rpc::Error| ModelResponse::Refused(error.to_string()).into();
+            serve.await.unwrap_or_else(refusal).encode().unwrap_or_default()
+        })
     }
 }
 

@@ -9,18 +9,17 @@ pub mod message;
 
 use crate::assembly::{bears_restart, bears_stop};
 use crate::health::Health;
-use crate::rollout::asking::unknown_outcome;
 use actors::observe::{Directory, Listing};
 use actors::ports::Clock;
 use actors::service::Service;
 use cluster::BoxFuture;
-use cluster::control::{self, ControlRequest, ControlResponse};
-use cluster::fabric::{Answer, Caller, Fabric, Who};
+use cluster::fabric::{Caller, Fabric};
 use cluster::member::{Me, View};
+use cluster::rpc::{self, Error};
+use message::encode;
 use message::{
     Act, ActorView, FailureView, HealthView, Mailbox, NodeActors, StewardRequest, StewardResponse,
 };
-use message::{decode, encode};
 use regions::roles::{Permission, Resource};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};
@@ -203,9 +202,11 @@ impl Steward {
             let fabric = Arc::clone(&own.fabric);
             asked.spawn(async move {
                 let told = ask(&fabric, &address, &StewardRequest::Here { states }, ASK_TIME).await;
-                let actors = told.and_then(|mut nodes| match nodes.pop() {
-                    Some(found) if found.node == node => found.actors,
-                    _ => Err("another node answers there".into()),
+                let actors = told.map_err(|error| error.to_string()).and_then(|mut nodes| {
+                    match nodes.pop() {
+                        Some(found) if found.node == node => found.actors,
+                        _ => Err("another node answers there".into()),
+                    }
                 });
                 (id, NodeActors { node, region, actors })
             });
@@ -261,104 +262,41 @@ fn view(
     }
 }
 
-/// Whether who asks may do something with actors. Nodes have asked whoever asked them.
-fn may_act(caller: &Caller) -> bool {
-    match &caller.identity.who {
-        Who::Node { .. } => true,
-        Who::Operator { role, .. } => role.may(Permission::Write(Resource::Members)),
-    }
-}
+impl rpc::Service for Steward {
+    const NAME: &'static str = "actors";
+    type Request = StewardRequest;
+    type Response = StewardResponse;
 
-impl Answer for Steward {
-    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+    fn permission(request: &StewardRequest) -> Permission {
+        match request {
+            StewardRequest::Act { .. } => Permission::Write(Resource::Members),
+            _ => Permission::Read,
+        }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        _: &Caller,
+        request: StewardRequest,
+    ) -> BoxFuture<'_, Result<StewardResponse, Error>> {
         Box::pin(async move {
-            let response = match decode(&request) {
-                Ok(StewardRequest::Act { .. }) if !may_act(caller) => {
-                    StewardResponse::Refused("your role has no permission for members:write".into())
-                }
-                Ok(request) => self.answer_to(request).await,
-                Err(error) => StewardResponse::Refused(format!("not a message: {error}")),
-            };
-            encode(&response).unwrap_or_default()
+            match self.answer_to(request).await {
+                StewardResponse::Refused(reason) => Err(Error::Rejected(reason)),
+                response => Ok(response),
+            }
         })
     }
 }
 
-/// Asks the node at an address for actors.
-///
-/// # Errors
-/// Why there are none.
-pub fn ask<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    request: &'a StewardRequest,
-    within: Duration,
-) -> BoxFuture<'a, Result<Vec<NodeActors>, String>> {
-    Box::pin(async move {
-        match answer(fabric, address, request, within).await? {
-            StewardResponse::Actors(nodes) => Ok(nodes),
-            other => Err(format!("it says {other:?}")),
-        }
-    })
-}
-
-/// Has the node at an address do something with an actor.
-///
-/// # Errors
-/// Why it is not done.
-pub fn ask_act<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    request: &'a StewardRequest,
-    within: Duration,
-) -> BoxFuture<'a, Result<(), String>> {
-    Box::pin(async move {
-        match answer(fabric, address, request, within).await? {
-            StewardResponse::Done => Ok(()),
-            other => Err(format!("it says {other:?}")),
-        }
-    })
-}
-
-/// Asks the node at an address what will hurt it.
-///
-/// # Errors
-/// Why that is not known; a node of an earlier release does not know the question.
-pub fn ask_health<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    within: Duration,
-) -> BoxFuture<'a, Result<HealthView, String>> {
-    Box::pin(async move {
-        match answer(fabric, address, &StewardRequest::Health, within).await? {
-            StewardResponse::Health(health) => Ok(health),
-            other => Err(format!("it says {other:?}")),
-        }
-    })
-}
-
-async fn answer(
+/// Lists actors through the node at `address`.
+pub async fn ask(
     fabric: &Fabric,
     address: &str,
     request: &StewardRequest,
     within: Duration,
-) -> Result<StewardResponse, String> {
-    let body = encode(request).map_err(|e| e.to_string())?;
-    let asked = control::ask(fabric, address, &ControlRequest::Actors(body), within).await;
-    // A command whose answer is lost or late may have been carried out.
-    let is_command = matches!(request, StewardRequest::Act { .. });
-    let unanswered = |why: String| if is_command { unknown_outcome(why) } else { why };
-    let asked = asked.map_err(|error| match error.may_have_arrived() {
-        true => unanswered(error.to_string()),
-        false => error.to_string(),
-    });
-    match asked? {
-        ControlResponse::Actors(bytes) => match decode(&bytes).map_err(|e| e.to_string())? {
-            StewardResponse::Refused(reason) => Err(reason),
-            response => Ok(response),
-        },
-        ControlResponse::Refused(reason) => Err(reason),
-        ControlResponse::Unknown(reason) => Err(unanswered(reason)),
-        other => Err(format!("it says {other:?}")),
+) -> Result<Vec<NodeActors>, Error> {
+    match rpc::call::<Steward>(fabric, address, request, within).await? {
+        StewardResponse::Actors(nodes) => Ok(nodes),
+        other => Err(Error::unexpected(&other)),
     }
 }

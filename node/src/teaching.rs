@@ -6,7 +6,6 @@
 //! uses. So it does not matter at which node a threat was classified, nor who was away meanwhile.
 
 use crate::datapath::message::{DataRequest, DataResponse, decode_told, encode};
-use crate::datapath::{ClusterView, Peer};
 use actors::detection::models::{BundleKeeper, ModelHost};
 use actors::losses::{Loss, Losses};
 use actors::ports::Threads;
@@ -14,6 +13,7 @@ use actors::service::Service;
 use actors::supervise::Fatal;
 use cluster::fabric::{Fabric, Lane};
 use cluster::replication::Replication;
+use cluster::topology::{ClusterView, Peer};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::convert::Infallible;

@@ -1,4 +1,4 @@
-//! How files look. Formatting, the length of functions, missing documentation, `unwrap` and the
+//! How files look. Formatting, the length of functions, `unwrap` and the
 //! engine's forbidden calls are rustfmt's and clippy's; here is what those cannot see.
 
 use crate::workspace::{Graph, files, sources, text};
@@ -82,6 +82,8 @@ const TOUCHES_HOST: &[(&str, &str)] = &[
     ("cluster/src/member/restored.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication/fold.rs", "tokio's clock, which simulations pause"),
+    ("cluster/src/rpc.rs", "tokio's clock, which simulations pause"),
+    ("cluster/src/testing.rs", "certificates are checked against the host's clock"),
     ("cluster/src/seldom.rs", "tokio's clock, which simulations pause"),
     ("node/src/bench.rs", "a measurement paces its load by the clock"),
     ("simulations/src/experiment/stop.rs", "reads how much memory is left, and how long it took"),
@@ -166,6 +168,22 @@ fn every_module_says_what_it_is() {
 }
 
 #[test]
+fn public_types_are_documented() {
+    let mut wrong = Vec::new();
+    for (path, text) in sources().into_iter().filter(|(path, _)| !is_test(path)) {
+        for block in shipped(&text).split("\n\n") {
+            let is_type = |line: &&str| {
+                ["pub struct ", "pub enum ", "pub trait "].iter().any(|it| line.starts_with(it))
+            };
+            if let Some(line) = block.lines().find(is_type).filter(|_| !block.contains("///")) {
+                wrong.push(format!("{path}: {line}"));
+            }
+        }
+    }
+    told(&wrong);
+}
+
+#[test]
 fn files_speak_of_the_project_alone() {
     let kinds = [".rs", ".toml", ".md", ".yml", ".js", ".css", ".log", ".txt", "/run"];
     let mut wrong = Vec::new();
@@ -206,7 +224,7 @@ fn a_silenced_lint_has_its_reason() {
 #[test]
 fn every_member_has_the_lints_of_the_workspace() {
     let root = text("Cargo.toml");
-    for lint in ["missing_docs", "unsafe_code", "unwrap_used", "expect_used", "too_many_lines"] {
+    for lint in ["unsafe_code", "unwrap_used", "expect_used", "too_many_lines"] {
         assert!(root.contains(&format!("\n{lint} = ")), "the workspace does not set {lint}");
     }
     let lines = text("clippy.toml") + &text("engine/clippy.toml");

@@ -7,6 +7,7 @@ use crate::consensus;
 use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
 use crate::fabric::{Answer, Caller, Lane, Permission, Resource, Who};
 use crate::replication::{self, Page, Said};
+use crate::rpc::legacy;
 use regions::control_log::{Command, ControlLog, Refusal, Reply, Request};
 use regions::features::Level;
 use std::collections::{BTreeMap, BTreeSet};
@@ -33,7 +34,7 @@ impl Answer for Inner {
                 }
                 Lane::Data => self.data.answer(caller, request).await,
                 Lane::Gossip => self.replication.answer(caller, &request).await,
-                Lane::Bulk => self.models.answer(caller, request).await,
+                Lane::Bulk => self.bulk.answer(caller, request).await,
             }
         })
     }
@@ -127,6 +128,17 @@ impl Inner {
         response
     }
 
+    /// Calls a service of this node, and audits an operator's change.
+    async fn call(&self, service: &str, caller: &Caller, body: &[u8]) -> Result<Vec<u8>, Failure> {
+        let handled = self.services.dispatch(service, caller, body).await;
+        // An unknown outcome keeps its prefix, by which the client recognizes it.
+        let result = handled.result.map_err(|error| error.to_string());
+        if let Some((operator, change)) = caller.operator().zip(handled.change) {
+            self.note(operator, &change, result.as_ref().err().map_or("done", |it| it)).await;
+        }
+        result.map_err(Failure::Refused)
+    }
+
     /// Refuses what a caller may not ask.
     fn admit(
         &self,
@@ -175,11 +187,16 @@ impl Inner {
             }
             ControlRequest::Handle { id, said } => self.handle(id, &said).await,
             ControlRequest::HandleIf { seen, said } => self.triage_if_unchanged(seen, said).await?,
-            ControlRequest::Models(asked) => {
-                ControlResponse::Models(self.models.answer(caller, asked).await)
+            ControlRequest::Call { service, body } => {
+                ControlResponse::Return(self.call(&service, caller, &body).await?)
             }
-            ControlRequest::Actors(asked) => {
-                ControlResponse::Actors(self.actors.answer(caller, asked).await)
+            ControlRequest::Models(body) => {
+                let (service, body) = legacy::unnest(&body);
+                let body = self.call(service, caller, body).await?;
+                ControlResponse::Models(legacy::nest(service, &body).unwrap_or(body))
+            }
+            ControlRequest::Actors(body) => {
+                ControlResponse::Actors(self.call("actors", caller, &body).await?)
             }
             ControlRequest::Profile(theirs) => {
                 let ours = self.profile.name();

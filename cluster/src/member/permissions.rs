@@ -14,7 +14,7 @@ pub(super) fn needed(request: &ControlRequest) -> Permission {
         | ControlRequest::Remove(_)
         | ControlRequest::Snapshot => Resource::Members,
         ControlRequest::Handle { .. } => Resource::Threats,
-        // The layer above looks at what is asked of models.
+        // The registry checks the permissions of calls to services.
         _ => return Permission::Read,
     })
 }

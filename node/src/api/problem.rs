@@ -65,10 +65,9 @@ impl From<Error> for Problem {
             Error::Ambiguous { .. } | Error::Refused(_) | Error::Declined(_) => {
                 StatusCode::CONFLICT
             }
-            Error::NoAnswer(_)
-            | Error::Control(_)
-            | Error::Models(_)
-            | Error::OutcomeUnknown(_) => StatusCode::SERVICE_UNAVAILABLE,
+            Error::NoAnswer(_) | Error::Control(_) | Error::OutcomeUnknown(_) => {
+                StatusCode::SERVICE_UNAVAILABLE
+            }
             Error::Files(_)
             | Error::Store(_)
             | Error::Explanation(_)

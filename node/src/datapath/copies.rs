@@ -7,10 +7,10 @@
 use super::keeper::Judged;
 use super::limits::{JUDGED, KEEP_TIME, KEEPS_UNDER_WAY, KEPT_ENTRIES};
 use super::message::{Copies, DataRequest, DataResponse, Durability, decode_told, encode};
-use super::view::{ClusterView, Peer};
 use actors::service::Service;
 use cluster::fabric::{Fabric, Lane};
 use cluster::replication::{Replication, parts};
+use cluster::topology::{ClusterView, Peer};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use tokio::sync::{Mutex, Semaphore, mpsc};

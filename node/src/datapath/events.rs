@@ -9,7 +9,7 @@ mod field;
 use super::limits::PART_EVENTS;
 use super::message::{Batch, Error};
 use super::split::Portion;
-use crate::framing;
+use cluster::framing;
 use field::{Field, bytes_of};
 use threat::event::{Body, Flow, Origin, RawRef};
 use threat::{Event, codec};

@@ -4,9 +4,9 @@
 use super::checkpoints::{Checkpoints, Mark};
 use super::limits::{ASK_HOLDERS_TIME, KEEP_TIME};
 use super::message::{DataRequest, DataResponse, decode_told, encode};
-use super::view::{ClusterView, Peer};
 use actors::losses::Loss;
 use cluster::fabric::{Fabric, Lane};
+use cluster::topology::{ClusterView, Peer};
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;

@@ -7,15 +7,16 @@
 use super::fetching::ask;
 use super::limits::{HEADS, HOURS_TIME, ROWS, TEACHERS};
 use super::message::{DataRequest, DataResponse};
-use super::view::{ClusterView, Peer};
 use actors::ports::{BoxFuture, Error, Threads};
 use actors::response::forecaster::Hours;
 use cluster::fabric::Fabric;
+use cluster::topology::{ClusterView, Peer};
 use forecast::History;
 use forecast::forecasters::Kept;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+use std::sync::atomic::AtomicUsize;
+use std::sync::atomic::Ordering::Relaxed;
 use store::{Commit, Store};
 use threat::codec;
 

@@ -3,15 +3,16 @@
 use super::ledger::Ledger;
 use super::message::{Copies, Durability};
 use super::sharing::{self, Found};
-use super::view::ClusterView;
 use crate::host::output::Output;
 use crate::recorder::{Commits, Hours, Reporting, sinks};
 use actors::detection::recorder::{Accounted, Record, Recorder};
 use actors::ports::{BoxFuture, Clock, Error, Threads};
 use cluster::replication::{self, Replication};
+use cluster::topology::ClusterView;
 use regions::threats::{self, Said, Status};
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use threat::{Classification, SourceId, Text, Threat};
 use tokio::sync::{mpsc, oneshot, watch};

@@ -1,12 +1,12 @@
-//! The requests and responses of the data lane; raw bytes follow them ([`crate::framing`]).
+//! The requests and responses of the data lane; raw bytes follow them ([`cluster::framing`]).
 
 use super::events;
 use super::limits::{PART_EVENTS, SHOWN};
 use super::registers::Register;
 use super::split::Portion;
 use crate::explanation::Explained;
-use crate::framing;
 use actors::response::forecaster::Wanted;
+use cluster::framing;
 use forecast::Outlook;
 use regions::threats::Record;
 use serde::{Deserialize, Serialize};

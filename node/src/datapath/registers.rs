@@ -9,14 +9,15 @@
 use super::ingest::Ingest;
 use super::limits::KEEP_TIME;
 use super::message::{DataRequest, DataResponse, decode_told, encode};
-use super::view::ClusterView;
 use actors::ports::{Clock, Threads};
 use cluster::fabric::{Fabric, Lane};
+use cluster::topology::ClusterView;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::sync::atomic::{AtomicI64, Ordering::Relaxed};
+use std::sync::atomic::AtomicI64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::{Commit, Store};

@@ -3,8 +3,7 @@
 //! findings; and what responses act with.
 
 use super::cluster_files::{Error, write};
-use crate::responding;
-use crate::sinks::config::target_of;
+use cluster::BoxFuture;
 use flate2::Compression;
 use flate2::read::GzDecoder;
 use flate2::write::GzEncoder;
@@ -13,6 +12,7 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 
 /// The folder in that of a node.
 const FOLDER: &str = "agreed";
@@ -31,6 +31,28 @@ const ENDING: &str = ".jsonl";
 
 /// Bytes of a document: some ten million indicators.
 const MOST_BYTES: u64 = 1 << 30;
+
+/// The document that configures responses.
+pub const RESPONSE_CONFIG: &str = "response.toml";
+
+/// The prefix and suffix of the documents of notification channels.
+const CHANNELS: &str = "notify/";
+const CHANNEL_SUFFIX: &str = ".json";
+
+pub const MAX_CHANNEL_NAME_BYTES: usize = 64;
+
+/// A subsystem that is configured by documents.
+pub trait DocumentOwner: Send + Sync {
+    /// Returns whether the document with this name belongs to the subsystem.
+    fn owns(&self, name: &str) -> bool;
+
+    /// Validates a new version before it is committed. The error is shown to the operator.
+    fn prepare<'a>(
+        self: Arc<Self>,
+        name: &'a str,
+        text: &'a [u8],
+    ) -> BoxFuture<'a, Result<(), String>>;
+}
 
 /// The documents of a node.
 #[derive(Debug)]
@@ -62,7 +84,7 @@ pub fn is_name(name: &str) -> bool {
 /// Whether a document has secrets, which are for nodes alone: a target that is told of findings, or
 /// what responses act with. Nobody reads these as rules.
 pub fn is_private(name: &str) -> bool {
-    target_of(name).is_some() || name == responding::config::NAME
+    target_of(name).is_some() || name == RESPONSE_CONFIG
 }
 
 /// A document as it is handed over.
@@ -211,6 +233,23 @@ impl Documents {
             .map_err(|e| Error::Content { path: path.clone(), reason: e.to_string() })?;
         write(&path, &text, false)
     }
+}
+
+/// The name of the document of a target.
+pub fn channel_document(name: &str) -> String {
+    format!("{CHANNELS}{name}{CHANNEL_SUFFIX}")
+}
+
+/// The target that a document is of, if it is of one.
+pub fn target_of(document: &str) -> Option<&str> {
+    let name = document.strip_prefix(CHANNELS)?.strip_suffix(CHANNEL_SUFFIX)?;
+    is_channel_name(name).then_some(name)
+}
+
+/// Whether a target may have this name: it is part of the names of files.
+pub fn is_channel_name(name: &str) -> bool {
+    let fits = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-' || c == b'_';
+    (1..=MAX_CHANNEL_NAME_BYTES).contains(&name.len()) && name.bytes().all(fits)
 }
 
 #[cfg(test)]

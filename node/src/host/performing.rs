@@ -1,6 +1,6 @@
 //! Performs the requests of responses: runs programs, logs on to machines, asks servers.
 
-use super::documents::Documents;
+use super::documents::{Documents, RESPONSE_CONFIG};
 use super::outgoing::agent;
 use crate::responding::{Outside, config};
 use crate::sinks::address::Allowed;
@@ -40,7 +40,7 @@ pub struct Machine {
 
 impl Outside for Machine {
     fn config(&self, hash: Hash) -> Option<Vec<u8>> {
-        Documents::open(&self.data).text(config::NAME, &blake3::Hash::from(hash).to_string())
+        Documents::open(&self.data).text(RESPONSE_CONFIG, &blake3::Hash::from(hash).to_string())
     }
 
     fn playbook(&self, hash: Hash) -> BoxFuture<'_, Option<Vec<u8>>> {

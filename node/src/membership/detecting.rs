@@ -2,7 +2,6 @@
 
 use super::agreed::Agreed;
 use super::config::NodeConfig;
-use super::view::cluster_view;
 use super::{Error, Running, services};
 use crate::assembly::{EDGE, Parts};
 use crate::datapath::message::Durability;
@@ -29,6 +28,7 @@ use actors::detection::models::{Learner, ModelHost};
 use actors::ports::{Clock, Off, Threads};
 use actors::service::Service;
 use cluster::BoxFuture;
+use cluster::topology::{ClusterView, cluster_view};
 use std::sync::{Arc, Mutex};
 use store::Store;
 use threat::SourceNames;
@@ -68,11 +68,11 @@ pub fn detect<'a>(
         models.train_after(trained);
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let host = models.clone();
-        let view: Arc<dyn datapath::ClusterView> = Arc::new(cluster_view(&running.member));
+        let view: Arc<dyn ClusterView> = Arc::new(cluster_view(&running.member));
         let sinks = sinks(config, running, &view, &clock);
         let responses = responses(config, running, &view, &clock);
         let retraining = retraining(config, running, &models, &clock);
-        let watch = running.models.begin(rollout::Needs {
+        let shadowing = running.models.begin(rollout::Needs {
             store: Arc::clone(&store),
             fabric: Arc::clone(&running.fabric),
             view: running.member.view(),
@@ -80,9 +80,7 @@ pub fn detect<'a>(
             host: models.clone(),
             budget: settings.budget,
             given: rollout::Given::new(Documents::open(&config.data), Arc::clone(&rules)),
-            sinks: Arc::clone(&sinks),
-            responses: Arc::clone(&responses),
-            retraining: Arc::clone(&retraining),
+            document_owners: vec![sinks.clone(), responses.clone()],
             clock: Arc::clone(&clock),
             losses: running.monitor.losses().clone(),
         });
@@ -100,7 +98,7 @@ pub fn detect<'a>(
             exceptions: Arc::new(Agreed::new(running.member.view())),
             // The data path puts its own in its place.
             recorder: Arc::new(recorder::Nowhere),
-            watch,
+            watch: Arc::new([shadowing, retraining.clone()]),
             // So is what it forecasts from.
             forecasts: None,
             losses: running.monitor.losses().clone(),
@@ -127,6 +125,11 @@ pub fn detect<'a>(
         };
         let (me, view) = (running.member.me().clone(), running.member.view());
         running.steward.begin(me, view, Arc::clone(&running.fabric), health);
+        running.registry.register(&running.steward);
+        running.registry.register(&running.models);
+        running.registry.register(&sinks);
+        running.registry.register(&responses);
+        running.registry.register(&retraining);
         Ok(Arc::clone(&running.data).run(needs))
     })
 }
@@ -164,7 +167,7 @@ fn health(config: &NodeConfig, running: &Running) -> Health {
 fn sinks(
     config: &NodeConfig,
     running: &Running,
-    view: &Arc<dyn datapath::ClusterView>,
+    view: &Arc<dyn ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Sinks> {
     let sinks = Sinks::new(sinks::Needs {
@@ -184,7 +187,7 @@ fn sinks(
 fn responses(
     config: &NodeConfig,
     running: &Running,
-    view: &Arc<dyn datapath::ClusterView>,
+    view: &Arc<dyn ClusterView>,
     clock: &Arc<dyn Clock>,
 ) -> Arc<Responses> {
     Responses::new(responding::Needs {
@@ -236,7 +239,7 @@ fn logs(config: &NodeConfig, running: &Running) -> Followed {
 fn teaching(
     running: &Running,
     store: &Arc<Store>,
-    view: &Arc<dyn datapath::ClusterView>,
+    view: &Arc<dyn ClusterView>,
     parts: &Parts,
 ) -> Teaching {
     Teaching {

@@ -2,7 +2,8 @@
 
 use super::{Cluster, Error};
 use crate::steward::message::{Act, NodeActors, StewardRequest};
-use crate::steward::{ask, ask_act};
+use crate::steward::{Steward, ask};
+use cluster::rpc;
 use std::time::Duration;
 
 /// How long the node that is asked may take: it waits for the others.
@@ -16,7 +17,14 @@ impl Cluster {
     pub async fn act(&self, node: &str, path: &str, act: Act) -> Result<(), Error> {
         let node = self.node(Some(node)).await?;
         let request = StewardRequest::Act { path: path.to_owned(), act };
-        ask_act(&node.fabric, &node.address, &request, TIME).await.map_err(Error::from_reason)
+        match rpc::call::<Steward>(&node.fabric, &node.address, &request, TIME).await {
+            Ok(_) => Ok(()),
+            // A command whose response is lost or late may have been carried out.
+            Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
+                Err(Error::OutcomeUnknown(error.to_string()))
+            }
+            Err(error) => Err(error.into()),
+        }
     }
 
     /// The actors of all nodes, or of the one of this name, as any node knows; with `states`, also
@@ -27,6 +35,6 @@ impl Cluster {
     pub async fn actors(&self, node: Option<&str>, states: bool) -> Result<Vec<NodeActors>, Error> {
         let any = self.node(None).await?;
         let request = StewardRequest::Everywhere { node: node.map(str::to_owned), states };
-        ask(&any.fabric, &any.address, &request, TIME).await.map_err(Error::Declined)
+        Ok(ask(&any.fabric, &any.address, &request, TIME).await?)
     }
 }

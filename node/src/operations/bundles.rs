@@ -5,6 +5,7 @@ use crate::rollout::asking::{self, hash_of};
 use crate::rollout::message::{BundleView, Standing};
 use cluster::BoxFuture;
 use cluster::fabric::Fabric;
+use cluster::rpc;
 use detection::bundle::Bundle;
 use regions::control_log::Command;
 use std::collections::BTreeSet;
@@ -158,16 +159,12 @@ impl Cluster {
     /// Uploads something to the first node that answers.
     pub(super) async fn hand<'a, T>(
         &'a self,
-        hand: impl Fn(String) -> BoxFuture<'a, Result<T, asking::Error>>,
+        hand: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
     ) -> Result<T, Error> {
         let mut why = Vec::new();
         for address in &self.nodes {
             match hand(address.clone()).await {
-                Err(asking::Error::Control(error)) => {
-                    why.push((address.clone(), error.to_string()))
-                }
-                Err(asking::Error::Refused(reason)) => return Err(Error::Declined(reason)),
-                Err(asking::Error::Unknown(reason)) => return Err(Error::OutcomeUnknown(reason)),
+                Err(rpc::Error::Transport(error)) => why.push((address.clone(), error.to_string())),
                 done => return Ok(done?),
             }
         }
@@ -178,24 +175,23 @@ impl Cluster {
     /// unknown outcome: the next node may refuse the change because the first one applied it.
     pub(super) async fn submit<'a, T>(
         &'a self,
-        change: impl Fn(String) -> BoxFuture<'a, Result<T, asking::Error>>,
+        change: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
     ) -> Result<T, Error> {
         let (mut unreachable, mut lost) = (Vec::new(), None);
         for address in &self.nodes {
             match change(address.clone()).await {
-                Err(asking::Error::Control(error)) if error.may_have_arrived() => {
+                Err(rpc::Error::Transport(error)) if error.may_have_arrived() => {
                     lost = Some(format!("{address}: {error}"));
                 }
-                Err(asking::Error::Control(error)) => {
+                Err(rpc::Error::Transport(error)) => {
                     unreachable.push((address.clone(), error.to_string()));
                 }
-                Err(asking::Error::Refused(reason)) => {
+                Err(rpc::Error::Rejected(reason)) => {
                     return Err(match lost {
                         Some(lost) => Error::OutcomeUnknown(format!("{lost}; on retry: {reason}")),
                         None => Error::Declined(reason),
                     });
                 }
-                Err(asking::Error::Unknown(reason)) => return Err(Error::OutcomeUnknown(reason)),
                 done => return Ok(done?),
             }
         }

@@ -7,6 +7,7 @@ use crate::rollout::asking;
 use crate::rollout::message::{DocumentView, ModelRequest, ModelResponse};
 use cluster::BoxFuture;
 use cluster::fabric::Fabric;
+use cluster::rpc;
 use regions::control_log::Command;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,10 +22,10 @@ const PAUSE: Duration = Duration::from_millis(200);
 /// Documents by name, as a node has them.
 pub type Documents = BTreeMap<String, DocumentView>;
 
-async fn documents(fabric: &Fabric, address: &str) -> Result<Documents, asking::Error> {
+async fn documents(fabric: &Fabric, address: &str) -> Result<Documents, rpc::Error> {
     match asking::ask(fabric, address, &ModelRequest::Documents, &[]).await? {
         ModelResponse::Documents(all) => Ok(all),
-        other => Err(asking::Error::Refused(format!("{other:?}"))),
+        other => Err(rpc::Error::unexpected(&other)),
     }
 }
 

@@ -3,8 +3,7 @@
 use crate::explanation;
 use crate::host::cluster_files;
 use crate::labels;
-use crate::rollout;
-use cluster::control;
+use cluster::{control, rpc};
 use regions::control_log::Refusal;
 use std::fmt::Write as _;
 
@@ -20,9 +19,6 @@ pub enum Error {
     /// A node could not be asked, or nobody leads.
     #[error(transparent)]
     Control(#[from] control::Error),
-    /// A node could not be asked about bundles or playbooks.
-    #[error(transparent)]
-    Models(#[from] rollout::asking::Error),
     /// The state that `detect` keeps.
     #[error(transparent)]
     Store(#[from] store::Error),
@@ -78,12 +74,13 @@ pub enum Error {
     Unexpected(String),
 }
 
-impl Error {
-    /// Classifies the failure text of a node's answer as a refusal or an unknown outcome.
-    pub(super) fn from_reason(reason: String) -> Self {
-        match rollout::asking::Error::from_reason(reason) {
-            rollout::asking::Error::Unknown(cause) => Self::OutcomeUnknown(cause),
-            refusal => Self::Declined(refusal.to_string()),
+impl From<rpc::Error> for Error {
+    fn from(error: rpc::Error) -> Self {
+        match error {
+            rpc::Error::Transport(error) => Self::Control(error),
+            rpc::Error::Malformed(_) => Self::Unexpected(error.to_string()),
+            rpc::Error::Rejected(reason) => Self::Declined(reason),
+            rpc::Error::OutcomeUnknown(cause) => Self::OutcomeUnknown(cause),
         }
     }
 }

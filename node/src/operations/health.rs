@@ -1,9 +1,10 @@
 //! What will hurt nodes before long.
 
-use super::asking::NODE_TIME;
+use super::asking::{NODE_TIME, unexpected};
 use super::{Answers, Cluster, Error, Node};
-use crate::steward::ask_health;
-use crate::steward::message::HealthView;
+use crate::steward::Steward;
+use crate::steward::message::{HealthView, StewardRequest, StewardResponse};
+use cluster::rpc;
 
 impl Cluster {
     /// What each member warns of; an error for those that are not reached, or of a release in which
@@ -12,10 +13,7 @@ impl Cluster {
     /// # Errors
     /// [`Error::NoAnswer`].
     pub async fn health(&self) -> Result<Answers<HealthView>, Error> {
-        self.each(|fabric, address| async move {
-            ask_health(&fabric, &address, NODE_TIME).await.map_err(Error::Declined)
-        })
-        .await
+        self.each(|fabric, address| async move { Node { fabric, address }.health().await }).await
     }
 }
 
@@ -25,6 +23,10 @@ impl Node {
     /// # Errors
     /// [`Error::Declined`].
     pub async fn health(&self) -> Result<HealthView, Error> {
-        ask_health(&self.fabric, &self.address, NODE_TIME).await.map_err(Error::Declined)
+        let request = StewardRequest::Health;
+        match rpc::call::<Steward>(&self.fabric, &self.address, &request, NODE_TIME).await? {
+            StewardResponse::Health(health) => Ok(health),
+            other => unexpected(&other),
+        }
     }
 }

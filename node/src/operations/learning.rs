@@ -1,17 +1,17 @@
 //! Learning of a cluster: asked about, steered, and run now.
 
 use super::{Cluster, Error};
+use crate::retraining::Retraining;
 use crate::retraining::agreed::{ASKED, MODE, Mode, SCHEDULE, set};
 use crate::retraining::message::{Ask, Insights, NewDevices, Scored, Scoring, Status};
-use crate::rollout::asking;
-use cluster::BoxFuture;
+use crate::rollout::asking::ASK_TIME;
 use cluster::fabric::Fabric;
+use cluster::{BoxFuture, rpc};
 use detection::tally::NewDevice;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::timeout;
 use utoipa::ToSchema;
 
 /// How long a node is waited for to name new devices, before a page does without.
@@ -37,7 +37,9 @@ pub struct Steering {
 impl Cluster {
     async fn about_learning<T: DeserializeOwned>(&self, ask: &Ask) -> Result<T, Error> {
         let tell = |address: String| -> BoxFuture<'_, _> {
-            Box::pin(async move { asking::learning(&self.fabric, &address, ask).await })
+            Box::pin(
+                async move { rpc::call::<Retraining>(&self.fabric, &address, ask, ASK_TIME).await },
+            )
         };
         let said = serde_json::from_slice(&self.hand(tell).await?);
         said.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
@@ -65,8 +67,7 @@ impl Cluster {
     /// [`Error::NoAnswer`].
     pub async fn new_devices(&self) -> Result<NewDevices, Error> {
         let ask = |fabric: Arc<Fabric>, address: String| async move {
-            let said = timeout(PATIENCE, asking::learning(&fabric, &address, &Ask::NewDevices));
-            let Ok(said) = said.await else { return Ok(None) };
+            let said = rpc::call::<Retraining>(&fabric, &address, &Ask::NewDevices, PATIENCE).await;
             Ok(serde_json::from_slice::<Vec<NewDevice>>(&said?).ok())
         };
         let mut all = NewDevices::default();

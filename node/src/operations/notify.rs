@@ -1,17 +1,19 @@
 //! Targets that are told of findings: listed, added, tested and removed, and what was sent to them.
 
-use super::asking::{NODE_TIME, unexpected};
+use super::asking::NODE_TIME;
 use super::{Cluster, Error};
 use crate::host::cluster_files::wall;
+use crate::host::documents::channel_document;
 use crate::host::web::secret;
-use crate::rollout::asking;
-use crate::sinks::config::{Config, Wanted, document};
+use crate::sinks::Sinks;
+use crate::sinks::config::{Config, Wanted};
 use crate::sinks::message::{Ask, Noted, Said, View};
 use cluster::fabric::Fabric;
+use cluster::rpc;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Time for a node to say what became of a test.
 const TEST_TIME: Duration = Duration::from_secs(6);
@@ -29,10 +31,7 @@ async fn ask(
     ask: Ask,
     within: Duration,
 ) -> Result<Said, Error> {
-    match timeout(within, asking::sinks(&fabric, &address, &ask)).await {
-        Ok(answer) => Ok(answer?),
-        Err(_) => unexpected(&"no answer in time"),
-    }
+    Ok(rpc::call::<Sinks>(&fabric, &address, &ask, within).await?)
 }
 
 impl Cluster {
@@ -67,7 +66,7 @@ impl Cluster {
     /// [`Error::Declined`] when it cannot be meant, [`Error::NoAnswer`].
     pub async fn add_target(&self, name: &str, wanted: Wanted, by: &str) -> Result<(), Error> {
         let config = Config::new(name, wanted, by, wall(), secret()).map_err(Error::Declined)?;
-        let name = document(name);
+        let name = channel_document(name);
         let known = self.documents().await?.get(&name).map(|view| view.version);
         self.give(&name, known, &config.text()).await?;
         for _ in 0..TRIES {
@@ -86,8 +85,8 @@ impl Cluster {
     /// [`Error::Unknown`], [`Error::NoAnswer`].
     pub async fn remove_target(&self, name: &str) -> Result<(), Error> {
         let all = self.documents().await?;
-        match all.get(&document(name)) {
-            Some(view) => self.take_away(&document(name), view.version).await.map(drop),
+        match all.get(&channel_document(name)) {
+            Some(view) => self.take_away(&channel_document(name), view.version).await.map(drop),
             None => Err(self.no_target(name).await?),
         }
     }
@@ -106,7 +105,7 @@ impl Cluster {
                     _ => {}
                 }
             }
-            if !self.documents().await?.contains_key(&document(name)) {
+            if !self.documents().await?.contains_key(&channel_document(name)) {
                 break;
             }
             // One that was just added takes a moment to come to all nodes.

@@ -2,21 +2,23 @@
 
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
+use crate::host::documents::RESPONSE_CONFIG;
 use crate::host::web::secret;
-use crate::responding::config::NAME;
+use crate::responding::Responses;
 use crate::responding::message::{
     Arm, Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,
 };
-use crate::rollout::asking;
-use cluster::BoxFuture;
+use crate::rollout::asking::ASK_TIME;
+use cluster::{BoxFuture, rpc};
 use regions::control_log::STOPPED;
 
 impl Cluster {
     async fn about_responses(&self, ask: &Ask) -> Result<Said, Error> {
         let tell = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move {
-                match asking::responses(&self.fabric, &address, ask).await? {
-                    Said::Failed(reason) => Err(asking::Error::from_reason(reason)),
+                match rpc::call::<Responses>(&self.fabric, &address, ask, ASK_TIME).await? {
+                    // Older nodes send their failures in this form.
+                    Said::Failed(reason) => Err(rpc::Error::from_reason(reason)),
                     said => Ok(said),
                 }
             })
@@ -151,7 +153,7 @@ impl Cluster {
     /// # Errors
     /// [`Error::Declined`] with what is wrong, [`Error::NoAnswer`].
     pub async fn configure_responses(&self, text: &[u8]) -> Result<(), Error> {
-        let known = self.documents().await?.get(NAME).map(|view| view.version);
-        self.give(NAME, known, text).await
+        let known = self.documents().await?.get(RESPONSE_CONFIG).map(|view| view.version);
+        self.give(RESPONSE_CONFIG, known, text).await
     }
 }

@@ -8,9 +8,6 @@ use std::collections::BTreeMap;
 use threat::entropy::mix64;
 use threat::{EntityId, Severity, ThreatClass};
 
-/// The document.
-pub const NAME: &str = "response.toml";
-
 /// What a site says of responses.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]

@@ -1,6 +1,7 @@
 //! What people ask of responses, and what a node says. It lies as JSON behind the messages of the
 //! control lane.
 
+use cluster::rpc::JsonMessage;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
@@ -313,3 +314,6 @@ pub struct Arm {
     /// It is proven to succeed more often than the other.
     pub better: bool,
 }
+
+impl JsonMessage for Ask {}
+impl JsonMessage for Said {}

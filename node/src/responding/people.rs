@@ -5,10 +5,11 @@ use super::kept::{Error, Kept};
 use super::message::{Ask, Brief, Detail, Effect, Reply, Said};
 use super::{AGAIN, Responses, asking};
 use crate::report::words::time;
-use crate::rollout::asking::unknown_outcome;
 use cluster::fabric::{Caller, Permission, Resource, Who};
+use cluster::{BoxFuture, rpc};
 use response::actions::redact_urls;
 use response::run::{self, Answer, Input, Outcome, Question};
+use std::sync::Arc;
 use threat::Text;
 use tokio::time::sleep;
 
@@ -17,16 +18,7 @@ const TRIES: usize = 10;
 
 impl Responses {
     /// Answers about runs, and changes them for who may.
-    pub async fn answer(&self, caller: &Caller, ask: Ask) -> Said {
-        let changes = matches!(ask, Ask::Begin(..) | Ask::Answer { .. } | Ask::Stop { .. });
-        if changes && let Err(reason) = caller.may(Permission::Write(Resource::Approvals)) {
-            return Said::Failed(reason);
-        }
-        if let (Ask::Replay(_), Err(reason)) =
-            (&ask, caller.may(Permission::Write(Resource::Playbooks)))
-        {
-            return Said::Failed(reason);
-        }
+    async fn answer(&self, caller: &Caller, ask: Ask) -> Said {
         let is_node = matches!(caller.identity.who, Who::Node { .. });
         let name = |told: String| match caller.operator() {
             Some(name) if !is_node => name.to_owned(),
@@ -75,7 +67,9 @@ impl Responses {
         // Set once a write got no answer. It may be applied, which makes later tries look invalid.
         let mut lost = None;
         let result = self.update(id, input, &mut lost).await;
-        result.map_err(|reason| lost.map_or(reason, unknown_outcome))
+        result.map_err(|reason| {
+            lost.map_or(reason, |cause| rpc::Error::OutcomeUnknown(cause).to_string())
+        })
     }
 
     async fn update(
@@ -195,4 +189,43 @@ impl Responses {
 
 fn unknown(id: &str) -> String {
     format!("there is no run {id}: `watchfire respond list` lists them")
+}
+
+impl rpc::Service for Responses {
+    const NAME: &'static str = "playbooks";
+    type Request = Ask;
+    type Response = Said;
+
+    fn permission(request: &Ask) -> Permission {
+        match request {
+            Ask::Begin(..) | Ask::Answer { .. } | Ask::Stop { .. } => {
+                Permission::Write(Resource::Approvals)
+            }
+            Ask::Replay(_) => Permission::Write(Resource::Playbooks),
+            _ => Permission::Read,
+        }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: Ask,
+    ) -> BoxFuture<'_, Result<Said, rpc::Error>> {
+        Box::pin(async move {
+            let response = self.answer(caller, request).await;
+            match response {
+                Said::Failed(reason) => Err(rpc::Error::from_reason(reason)),
+                response => Ok(response),
+            }
+        })
+    }
+
+    fn audit(request: &Ask) -> Option<String> {
+        Some(match request {
+            Ask::Begin(begin, _) => format!("RunPlaybook {}", begin.playbook),
+            Ask::Answer { run, reply, .. } => format!("AnswerRun {run} {}", reply.answer.name()),
+            Ask::Stop { run, .. } => format!("UndoRun {run}"),
+            _ => return None,
+        })
+    }
 }

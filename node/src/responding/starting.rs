@@ -8,8 +8,8 @@ use super::message::Begin;
 use crate::host::web::secret;
 use crate::monitor::Loss;
 use crate::monitor::control_log::CROWDED_RUNS;
-use crate::rollout::asking::unknown_outcome;
 use cluster::replication::Record;
+use cluster::rpc;
 use regions::control_log::ControlLog;
 use regions::control_log::limits::RUNS;
 use response::document::Playbook;
@@ -50,7 +50,7 @@ impl Responses {
             // Somebody began it a moment ago.
             Ok(_) | Err(Error::Overtaken) => Ok(id),
             Err(Error::Refused(reason)) => Err(reason),
-            Err(Error::NoAnswer(reason)) => Err(unknown_outcome(reason)),
+            Err(Error::NoAnswer(reason)) => Err(rpc::Error::outcome_unknown(reason).to_string()),
         }
     }
 

@@ -3,8 +3,8 @@
 use super::agreed::Agreed;
 use super::message::{Ask, Insights, Scored, Scoring, Status};
 use super::{Retraining, scoring};
-use crate::rollout::asking;
 use cluster::fabric::{Caller, Who};
+use cluster::{BoxFuture, rpc};
 use detection::bundle::Bundle;
 use learning::insight::{insights, raised};
 use ractor::ActorProcessingErr as Error;
@@ -15,7 +15,6 @@ use std::time::Duration;
 use threat::Classification::{FalsePositive, TruePositive};
 use threat::lock;
 use tokio::task::spawn_blocking;
-use tokio::time::timeout;
 
 /// How long the node that learns is waited for, before this one answers from what it has.
 const PATIENCE: Duration = Duration::from_secs(5);
@@ -24,12 +23,8 @@ const PATIENCE: Duration = Duration::from_secs(5);
 const FRESH: Duration = Duration::from_secs(60);
 
 impl Retraining {
-    /// Answers who may read.
-    ///
-    /// # Errors
-    /// Why not, for who asked.
-    pub async fn answer(&self, caller: &Caller, ask: &[u8]) -> Result<Vec<u8>, Error> {
-        let ask = match serde_json::from_slice(ask)? {
+    async fn answer(&self, caller: &Caller, ask: Ask) -> Result<Vec<u8>, Error> {
+        let ask = match ask {
             ask @ (Ask::Status | Ask::Insights) => match self.of_learner(&ask).await {
                 Some(said) => return Ok(said),
                 None => ask,
@@ -62,10 +57,7 @@ impl Retraining {
     async fn of_learner(&self, ask: &Ask) -> Option<Vec<u8>> {
         let owner = self.needs.cluster.owner(0).filter(|owner| owner.node != self.needs.me.id)?;
         let ask = Ask::Here(Box::new(ask.clone()));
-        timeout(PATIENCE, asking::learning(&self.needs.fabric, &owner.address, &ask))
-            .await
-            .ok()?
-            .ok()
+        rpc::call::<Self>(&self.needs.fabric, &owner.address, &ask, PATIENCE).await.ok()
     }
 
     pub(super) async fn status(&self) -> Result<Status, Error> {
@@ -135,5 +127,20 @@ impl Retraining {
             Ok(Arc::new(Bundle::decode(&bytes)?))
         })
         .await?
+    }
+}
+
+impl rpc::Service for Retraining {
+    const NAME: &'static str = "learning";
+    type Request = Ask;
+    /// JSON of the type that the request names, or encoded training rows.
+    type Response = Vec<u8>;
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: Ask,
+    ) -> BoxFuture<'_, Result<Vec<u8>, rpc::Error>> {
+        Box::pin(async move { self.answer(caller, request).await.map_err(rpc::Error::rejected) })
     }
 }

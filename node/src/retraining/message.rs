@@ -1,6 +1,7 @@
 //! What is asked about learning, and what a node says: JSON behind messages of the control lane.
 
 use super::agreed::Agreed;
+use cluster::rpc::JsonMessage;
 use detection::tally::NewDevice;
 use learning::insight::{Insight, Raised};
 use learning::recent::Shelf;
@@ -105,3 +106,5 @@ pub struct EventScore {
     /// The same of each voter.
     pub votes: BTreeMap<String, f32>,
 }
+
+impl JsonMessage for Ask {}

@@ -5,8 +5,9 @@ use super::agreed::{Agreed, Ended, Mode, is_learnt, telling};
 use super::message::Ask;
 use crate::host::usage;
 use crate::report::words::cut;
-use crate::rollout::asking;
+use crate::rollout::asking::{self, ASK_TIME};
 use cluster::replication::Record;
+use cluster::rpc;
 use detection::bundle::Bundle;
 use learning::cycle::{self, Cycle, Tried};
 use learning::preparing::{Finding, Suspects};
@@ -147,9 +148,10 @@ impl Retraining {
 
     /// These rows with those of another node.
     async fn gather(&self, mut recent: Recent, address: &str) -> Result<Recent, Error> {
-        let shelves = asking::learning(&self.needs.fabric, address, &Ask::Shelves).await?;
+        let fabric = &self.needs.fabric;
+        let shelves = rpc::call::<Self>(fabric, address, &Ask::Shelves, ASK_TIME).await?;
         for shelf in serde_json::from_slice::<Vec<Shelf>>(&shelves)? {
-            let bytes = asking::learning(&self.needs.fabric, address, &Ask::Rows(shelf)).await?;
+            let bytes = rpc::call::<Self>(fabric, address, &Ask::Rows(shelf), ASK_TIME).await?;
             recent = spawn_blocking(move || recent.join(&bytes).map(|()| recent)).await??;
         }
         Ok(recent)

@@ -1,54 +1,17 @@
 //! Operators' requests about bundles and playbooks.
 
+use super::Rollout;
 use super::limits::PIECE_BYTES;
-use super::message::{self, ModelRequest, ModelResponse, Standing, decode, encode};
+use super::message::{Framed, ModelRequest, ModelResponse, Standing};
 use crate::host::cluster_files::random;
-use crate::sinks::message::{Ask, Said};
-use crate::{responding, retraining};
 use cluster::BoxFuture;
-use cluster::control;
 use cluster::fabric::Fabric;
+use cluster::rpc::{self, Error};
 use regions::control_log::Hash;
 use std::time::Duration;
 
 /// Time for one question; a bundle is tested, and agreed on, within it.
 pub const ASK_TIME: Duration = Duration::from_secs(15);
-
-/// Why there is no answer, or not the one that was wanted.
-#[derive(Debug, thiserror::Error)]
-pub enum Error {
-    /// The node could not be asked.
-    #[error(transparent)]
-    Control(#[from] control::Error),
-    /// Its answer, or the question, is no message.
-    #[error("not a message: {0}")]
-    Message(#[from] message::Error),
-    /// It was not done.
-    #[error("{0}")]
-    Refused(String),
-    /// It may have been done.
-    #[error("{UNKNOWN}{0}")]
-    Unknown(String),
-}
-
-/// How the text of an unknown outcome starts. The answers of released nodes have only one variant
-/// for failures, so an unknown outcome travels in it with this prefix.
-const UNKNOWN: &str = "outcome unknown; it may have been applied: ";
-
-/// Returns the failure text for a change that may have been applied despite `error`.
-pub fn unknown_outcome(error: impl std::fmt::Display) -> String {
-    format!("{UNKNOWN}{error}")
-}
-
-impl Error {
-    /// Classifies the failure text of a node's answer.
-    pub fn from_reason(reason: String) -> Self {
-        match reason.strip_prefix(UNKNOWN) {
-            Some(cause) => Self::Unknown(cause.to_owned()),
-            None => Self::Refused(reason),
-        }
-    }
-}
 
 /// Asks the node at an address.
 ///
@@ -71,16 +34,9 @@ fn ask_for_bytes<'a>(
     raw: &'a [u8],
 ) -> BoxFuture<'a, Result<(ModelResponse, Vec<u8>), Error>> {
     Box::pin(async move {
-        let body = control::ControlRequest::Models(encode(asked, raw)?);
-        match control::ask(fabric, address, &body, ASK_TIME).await? {
-            control::ControlResponse::Models(bytes) => match decode(&bytes)? {
-                (ModelResponse::Refused(reason), _) => Err(Error::from_reason(reason)),
-                (told, behind) => Ok((told, behind.to_vec())),
-            },
-            control::ControlResponse::Refused(reason) => Err(Error::Refused(reason)),
-            control::ControlResponse::Unknown(reason) => Err(Error::Unknown(reason)),
-            other => Err(Error::Refused(format!("{other:?}"))),
-        }
+        let request = Framed { head: asked.clone(), body: raw.to_vec() };
+        let response = rpc::call::<Rollout>(fabric, address, &request, ASK_TIME).await?;
+        Ok((response.head, response.body))
     })
 }
 
@@ -123,7 +79,7 @@ pub fn register<'a>(
         let (upload, hash) = hand(fabric, address, bytes).await?;
         match ask(fabric, address, &ModelRequest::Register { upload, hash, auto }, &[]).await? {
             ModelResponse::Version(version) => Ok(version),
-            other => Err(Error::Refused(format!("{other:?}"))),
+            other => Err(Error::unexpected(&other)),
         }
     })
 }
@@ -141,7 +97,7 @@ pub fn publish<'a>(
         let (upload, hash) = hand(fabric, address, bytes).await?;
         match ask(fabric, address, &ModelRequest::Publish { upload, hash }, &[]).await? {
             ModelResponse::Published(name, version) => Ok((name, version)),
-            other => Err(Error::Refused(format!("{other:?}"))),
+            other => Err(Error::unexpected(&other)),
         }
     })
 }
@@ -162,12 +118,12 @@ pub fn pull<'a>(
             match ask_for_bytes(fabric, address, &piece, &[]).await? {
                 (ModelResponse::Piece, piece) if piece.is_empty() => break,
                 (ModelResponse::Piece, piece) => bytes.extend(piece),
-                (other, _) => return Err(Error::Refused(format!("{other:?}"))),
+                (other, _) => return Err(Error::unexpected(&other)),
             }
         }
         match *blake3::hash(&bytes).as_bytes() == hash {
             true => Ok(bytes),
-            false => Err(Error::Refused("it gave other bytes than the hash says".into())),
+            false => Err(Error::Rejected("it gave other bytes than the hash says".into())),
         }
     })
 }
@@ -189,61 +145,6 @@ pub fn give<'a>(
     })
 }
 
-/// Asks the node at an address about the targets that are told of findings.
-///
-/// # Errors
-/// Any [`Error`].
-pub fn sinks<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    asked: &'a Ask,
-) -> BoxFuture<'a, Result<Said, Error>> {
-    Box::pin(async move {
-        let asked = serde_json::to_vec(asked).map_err(|error| Error::Refused(error.to_string()))?;
-        match ask_for_bytes(fabric, address, &ModelRequest::Sinks, &asked).await? {
-            (ModelResponse::Sinks, said) => {
-                serde_json::from_slice(&said).map_err(|error| Error::Refused(error.to_string()))
-            }
-            (other, _) => Err(Error::Refused(format!("{other:?}"))),
-        }
-    })
-}
-
-/// Asks a node about runs of playbooks, or to change one.
-///
-/// # Errors
-/// Any [`Error`].
-pub fn responses<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    asked: &'a responding::message::Ask,
-) -> BoxFuture<'a, Result<responding::message::Said, Error>> {
-    Box::pin(async move {
-        let asked = serde_json::to_vec(asked).map_err(|error| Error::Refused(error.to_string()))?;
-        match ask_for_bytes(fabric, address, &ModelRequest::Responses, &asked).await? {
-            (ModelResponse::Responses, said) => {
-                serde_json::from_slice(&said).map_err(|error| Error::Refused(error.to_string()))
-            }
-            (other, _) => Err(Error::Refused(format!("{other:?}"))),
-        }
-    })
-}
-
-/// Asks the node at an address about learning.
-///
-/// # Errors
-/// Any [`Error`].
-pub fn learning<'a>(
-    fabric: &'a Fabric,
-    address: &'a str,
-    asked: &'a retraining::message::Ask,
-) -> BoxFuture<'a, Result<Vec<u8>, Error>> {
-    Box::pin(async move {
-        let asked = serde_json::to_vec(asked).map_err(|error| Error::Refused(error.to_string()))?;
-        Ok(ask_for_bytes(fabric, address, &ModelRequest::Learning, &asked).await?.1)
-    })
-}
-
 /// Which bundles and playbooks the node at an address knows, holds and uses.
 ///
 /// # Errors
@@ -255,7 +156,7 @@ pub fn standing<'a>(
     Box::pin(async move {
         match ask(fabric, address, &ModelRequest::Standing, &[]).await? {
             ModelResponse::Standing(standing) => Ok(*standing),
-            other => Err(Error::Refused(format!("{other:?}"))),
+            other => Err(Error::unexpected(&other)),
         }
     })
 }

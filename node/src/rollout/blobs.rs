@@ -1,8 +1,9 @@
 //! Blobs, by their hash: served to other nodes in pieces, and pulled from them.
 
 use super::limits::{ASKED, HAS_TIME, PIECE_BYTES, PIECE_TIME, SERVING};
-use super::message::{ModelRequest, ModelResponse, decode, encode};
+use super::message::{Framed, ModelRequest, ModelResponse};
 use cluster::fabric::{Fabric, Lane};
+use cluster::rpc::{self, Message as _};
 use regions::control_log::Hash;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -66,33 +67,23 @@ impl Blobs {
     }
 
     /// Answers a node that asks for a blob that is known to the cluster.
-    pub async fn answer(&self, ask: ModelRequest) -> Vec<u8> {
-        // It is never closed.
-        let Ok(_room) = self.room.acquire().await else {
-            return told(&ModelResponse::NotHere, &[]);
-        };
+    pub async fn answer(&self, ask: ModelRequest) -> Result<Framed<ModelResponse>, rpc::Error> {
+        let _room = self.room.acquire().await.map_err(rpc::Error::rejected)?;
         let (hash, offset) = match ask {
             ModelRequest::Has(hash) => (hash, None),
             ModelRequest::Piece { hash, offset } => (hash, Some(offset)),
-            _ => return told(&ModelResponse::Refused("that is not asked here".into()), &[]),
+            other => return Err(rpc::Error::unexpected(&other)),
         };
-        let bytes = match self.get(hash).await {
-            Ok(Some(bytes)) => bytes,
-            Ok(None) => return told(&ModelResponse::NotHere, &[]),
-            Err(error) => return told(&ModelResponse::Refused(error.to_string()), &[]),
+        let Some(bytes) = self.get(hash).await.map_err(rpc::Error::rejected)? else {
+            return Ok(ModelResponse::NotHere.into());
         };
         let Some(offset) = offset else {
-            return told(&ModelResponse::Holds(bytes.len() as u64), &[]);
+            return Ok(ModelResponse::Holds(bytes.len() as u64).into());
         };
         let start = usize::try_from(offset).unwrap_or(usize::MAX).min(bytes.len());
         let end = bytes.len().min(start + PIECE_BYTES);
-        told(&ModelResponse::Piece, &bytes[start..end])
+        Ok(Framed { head: ModelResponse::Piece, body: bytes[start..end].to_vec() })
     }
-}
-
-/// The bytes of an answer. Only a head over the codec's limit has none.
-pub fn told(told: &ModelResponse, raw: &[u8]) -> Vec<u8> {
-    encode(told, raw).unwrap_or_default()
 }
 
 /// A blob of at most `limit` bytes, from the first of these nodes that says that it holds it and
@@ -143,11 +134,11 @@ async fn ask(
     ask: ModelRequest,
     within: Duration,
 ) -> Result<(ModelResponse, Vec<u8>), String> {
-    let body = encode(&ask, &[]).map_err(|e| e.to_string())?;
+    let body = Framed::from(ask).encode().map_err(|e| e.to_string())?;
     let answer = fabric.ask(address, *node, Lane::Bulk, body, within).await;
     let answer = answer.map_err(|e| e.to_string())?;
-    let (told, behind) = decode(&answer).map_err(|e| e.to_string())?;
-    Ok((told, behind.to_vec()))
+    let Framed { head, body } = Framed::decode(&answer).map_err(|e| e.to_string())?;
+    Ok((head, body))
 }
 
 async fn pieces(

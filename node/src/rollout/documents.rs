@@ -9,9 +9,8 @@ use super::{Core, Error, blobs, lock};
 use crate::host::cluster_files as files;
 use crate::host::documents::{Documents, is_name, is_private, unpack};
 use crate::report::words::visible;
-use crate::responding;
 use crate::rules::Rules;
-use crate::sinks::config::{Config, target_of};
+use cluster::rpc;
 use regions::control_log::{Command, Hash, Reply};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -131,13 +130,6 @@ impl Given {
 
     /// Whether the rules could be read with a document.
     fn test(&mut self, name: &str, packed: &[u8]) -> Result<(), String> {
-        if is_private(name) {
-            let text = unpack(packed).map_err(|error| error.to_string())?;
-            return match target_of(name) {
-                Some(target) => Config::read(target, &text).map(drop),
-                None => responding::config::Config::read(&text).map(drop),
-            };
-        }
         let before = self.files.get(name);
         let put = self.files.put(name, "tested", packed).map_err(|error| error.to_string());
         let read = put.and_then(|()| self.rules.check());
@@ -203,27 +195,30 @@ impl Core {
         expected: Option<u64>,
         (hash, bytes): (Hash, Vec<u8>),
         by: &str,
-    ) -> Result<ModelResponse, String> {
-        let target = target_of(&name).map(str::to_owned);
-        if !is_name(&name) && !is_private(&name) {
-            return Err(format!("{name} is not a document of this version"));
-        }
-        unpack(&bytes).map_err(|error| format!("{name}: {error}"))?;
-        let (given, tested) = (Arc::clone(&self.needs.given), (name.clone(), bytes.clone()));
-        let test = move || lock(&given).test(&tested.0, &tested.1);
-        tokio::task::spawn_blocking(test).await.map_err(|error| error.to_string())??;
-        if let Some(target) = &target {
-            self.needs.sinks.begin(target).await?;
-        }
-        self.put(bytes).await.map_err(|error| error.to_string())?;
+    ) -> Result<ModelResponse, rpc::Error> {
+        let text = unpack(&bytes).map_err(|error| format!("{name}: {error}"));
+        let text = text.map_err(rpc::Error::Rejected)?;
+        let checked = match self.needs.document_owners.iter().find(|owner| owner.owns(&name)) {
+            Some(owner) => Arc::clone(owner).prepare(&name, &text).await,
+            None if is_name(&name) => {
+                drop(text);
+                let (given, tested) =
+                    (Arc::clone(&self.needs.given), (name.clone(), bytes.clone()));
+                let test = move || lock(&given).test(&tested.0, &tested.1);
+                tokio::task::spawn_blocking(test).await.map_err(rpc::Error::rejected)?
+            }
+            None => Err(format!("{name} is not a document of this version")),
+        };
+        checked.map_err(rpc::Error::Rejected)?;
+        self.put(bytes).await.map_err(rpc::Error::rejected)?;
         let (is_secret, name, by) = (is_private(&name), name.into(), by.into());
         let put = Command::PutDocument { name, expected, hash: Some(hash), by };
-        match self.needs.view.propose(put).await.map_err(super::asking::unknown_outcome)? {
+        match self.needs.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             Reply::Version(version) => Ok(ModelResponse::Version(version)),
             Reply::Refused(refusal) => {
                 // It may have been agreed on before, if this was asked for twice.
                 lock(&self.needs.given).refused.extend(is_secret.then_some(hash));
-                Err(refusal.to_string())
+                Err(rpc::Error::rejected(refusal))
             }
             _ => Ok(ModelResponse::Taken),
         }

@@ -2,10 +2,10 @@
 //! bundles in shadow, and reports readiness and measurements.
 
 use super::limits::{AGAIN, REPORT_EVERY, REPORT_TIME, TOLD_AT, TRIALS};
-use super::message::{ModelRequest, encode};
+use super::message::ModelRequest;
 use super::shadowing::Trial;
-use super::{Core, Error, Held, lock};
-use cluster::control;
+use super::{Core, Error, Held, Rollout, lock};
+use cluster::rpc;
 use detection::bundle::Bundle;
 use regions::control_log::{Command, ControlLog, Stage};
 use regions::rollout::Report;
@@ -179,11 +179,9 @@ impl Core {
                 continue;
             }
             let Some(leader) = self.needs.view.leader() else { continue };
-            let Ok(body) = encode(&ModelRequest::Report(reports), &[]) else { continue };
-            let ask = control::ControlRequest::Models(body);
-            let asked = control::ask(&self.needs.fabric, &leader, &ask, REPORT_TIME);
+            let request = ModelRequest::Report(reports).into();
             // Sums grow: the next report has what this one had.
-            let _ = timeout(REPORT_TIME, asked).await;
+            let _ = rpc::call::<Rollout>(&self.needs.fabric, &leader, &request, REPORT_TIME).await;
         }
     }
 }

@@ -1,8 +1,8 @@
 //! What operators handed over becomes known to the cluster: first it is tested and on this disk.
 
-use super::asking::unknown_outcome;
 use super::message::ModelResponse;
-use super::{Core, Error, playbook_name};
+use super::{Core, playbook_name};
+use cluster::rpc;
 use detection::bundle::Bundle;
 use regions::control_log::{Command, Hash, Reply};
 use regions::rollout::auto_flag;
@@ -18,13 +18,15 @@ impl Core {
         bytes: Vec<u8>,
         auto: bool,
         by: &str,
-    ) -> Result<ModelResponse, String> {
-        let bundle = self.test_and_keep(Arc::new(bytes)).await.map_err(|e| e.to_string())?;
-        let bundle = bundle.map_err(|reason| format!("it does not pass its test: {reason}"))?;
+    ) -> Result<ModelResponse, rpc::Error> {
+        let bundle = self.test_and_keep(Arc::new(bytes)).await.map_err(rpc::Error::rejected)?;
+        let bundle = bundle.map_err(|reason| {
+            rpc::Error::Rejected(format!("it does not pass its test: {reason}"))
+        })?;
         let evidence = Text::from(self::evidence(&bundle, by));
         let version = match self.agreed(Command::RegisterBundle { hash, evidence }).await? {
             Reply::Version(version) => version,
-            other => return Err(format!("{other:?}")),
+            other => return Err(rpc::Error::unexpected(&other)),
         };
         if auto {
             let (name, value) = (auto_flag(version), Some(by.into()));
@@ -38,29 +40,30 @@ impl Core {
         &self,
         hash: Hash,
         bytes: Vec<u8>,
-    ) -> Result<ModelResponse, String> {
-        let name = playbook_name(&bytes)?;
+    ) -> Result<ModelResponse, rpc::Error> {
+        let name = playbook_name(&bytes).map_err(rpc::Error::Rejected)?;
         let known = self.needs.view.read(|log| {
             let known = log.playbooks().all().get(&*name);
             let newest = known.and_then(|p| p.versions.last_key_value());
             newest.map(|(version, hash)| (*version, *hash))
         });
-        let version = match known.ok_or("this node is about to end")? {
-            Some((version, known)) if known == hash => version,
-            Some((version, _)) => version + 1,
-            None => 1,
-        };
-        self.put(bytes).await.map_err(|e: Error| e.to_string())?;
+        let version =
+            match known.ok_or_else(|| rpc::Error::rejected("this node is shutting down"))? {
+                Some((version, known)) if known == hash => version,
+                Some((version, _)) => version + 1,
+                None => 1,
+            };
+        self.put(bytes).await.map_err(rpc::Error::rejected)?;
         let named = Text::from(&*name);
         self.agreed(Command::PublishPlaybook { name: named, version, hash }).await?;
         Ok(ModelResponse::Published(name, version))
     }
 
-    pub(super) async fn agreed(&self, command: Command) -> Result<Reply, String> {
+    pub(super) async fn agreed(&self, command: Command) -> Result<Reply, rpc::Error> {
         match self.needs.view.propose(command).await {
-            Ok(Reply::Refused(refusal)) => Err(refusal.to_string()),
+            Ok(Reply::Refused(refusal)) => Err(rpc::Error::rejected(refusal)),
             Ok(reply) => Ok(reply),
-            Err(error) => Err(unknown_outcome(error)),
+            Err(error) => Err(rpc::Error::outcome_unknown(error)),
         }
     }
 }

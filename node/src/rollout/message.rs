@@ -1,7 +1,7 @@
-//! Requests and responses about bundles and playbooks; raw bytes follow them ([`crate::framing`]).
+//! Requests and responses about bundles and playbooks; raw bytes follow them ([`cluster::framing`]).
 
-use crate::framing;
-pub use crate::framing::Error;
+use cluster::framing;
+use cluster::rpc::{Error, Message};
 use regions::control_log::Hash;
 use regions::rollout::Report;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 const VERSION: u8 = 1;
 
 /// A request about bundles or playbooks.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ModelRequest {
     /// Whether the node holds a blob. Between nodes.
     Has(Hash),
@@ -62,13 +62,7 @@ pub enum ModelRequest {
     },
     /// Which documents there are, and whether the node uses them.
     Documents,
-    /// Something about the targets that are told of findings, which follows
-    /// ([`crate::sinks::message`]).
-    Sinks,
-    /// Something about runs of playbooks, which follows ([`crate::responding::message`]).
-    Responses,
-    /// Something about learning, which follows ([`crate::retraining::message`]).
-    Learning,
+    // The next three tags are reserved: older releases nest other services behind them.
 }
 
 /// A response about bundles or playbooks.
@@ -92,12 +86,6 @@ pub enum ModelResponse {
     Refused(String),
     /// The documents, by name.
     Documents(BTreeMap<String, DocumentView>),
-    /// What it says to [`ModelRequest::Sinks`], which follows.
-    Sinks,
-    /// What it says to [`ModelRequest::Responses`], which follows.
-    Responses,
-    /// What it says to [`ModelRequest::Learning`], which follows.
-    Learning,
 }
 
 /// A document as a node has it.
@@ -170,18 +158,25 @@ pub struct Standing {
     pub playbooks: BTreeMap<String, PlaybookView>,
 }
 
-/// The bytes of a head with `raw` behind it.
-///
-/// # Errors
-/// When the head is over the codec's limit.
-pub fn encode(head: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>, Error> {
-    Ok(framing::encode(VERSION, head, raw)?)
+/// A message with raw bytes behind its head, such as a piece of a blob.
+pub struct Framed<T> {
+    pub head: T,
+    pub body: Vec<u8>,
 }
 
-/// The head of such bytes, and what lies behind it.
-///
-/// # Errors
-/// Any [`Error`].
-pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<(T, &[u8]), Error> {
-    framing::decode(VERSION, bytes)
+impl<T> From<T> for Framed<T> {
+    fn from(head: T) -> Self {
+        Self { head, body: Vec::new() }
+    }
+}
+
+impl<T: Serialize + DeserializeOwned + Send + Sync> Message for Framed<T> {
+    fn encode(&self) -> Result<Vec<u8>, Error> {
+        framing::encode(VERSION, &self.head, &self.body).map_err(Error::malformed)
+    }
+
+    fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        let (head, body) = framing::decode(VERSION, bytes).map_err(Error::malformed)?;
+        Ok(Self { head, body: body.to_vec() })
+    }
 }

@@ -7,18 +7,18 @@ use super::*;
 use crate::host::SystemClock;
 use crate::host::documents::{Documents, RULES, folder, pack};
 use crate::host::performing::Machine;
-use crate::membership::cluster_view;
 use crate::responding::{self, Responses};
-use crate::retraining;
 use crate::rules::Rules;
-use crate::sinks;
 use crate::sinks::config::Config;
+use crate::{retraining, sinks};
 use actors::detection::current::Current as _;
 use cluster::consensus::{Fatal, Profile, Storage};
 use cluster::coordinator::TokioClock;
 use cluster::fabric::{Credentials, Identity, MemoryTransport, authority};
 use cluster::member::{Member, Parts, ask_for_id};
 use cluster::replication;
+use cluster::testing::{MemberSpec, TestMember, TestNetwork};
+use cluster::topology::cluster_view;
 use detection::calibration::Calibrator;
 use detection::engine::Engine;
 use detection::features::{Limits, Surroundings};
@@ -47,9 +47,8 @@ fn poisoned(bundle: &Bundle) -> Bundle {
     Bundle::new(2, bundle.seed, "poison", classes).unwrap()
 }
 
-pub(crate) struct World {
-    net: MemoryTransport,
-    authority: authority::Made,
+struct World {
+    net: TestNetwork,
     folder: tempfile::TempDir,
 }
 
@@ -64,148 +63,69 @@ fn rules(data: &Path) -> Rules {
     Rules::read(Box::new(load)).unwrap()
 }
 
-pub(crate) struct Node {
+struct Node {
     rules: Arc<Rules>,
-    member: Member,
+    running: TestMember,
     rollout: Arc<Rollout>,
     host: ModelHost,
     tasks: Vec<JoinHandle<()>>,
-    _attending: JoinSet<()>,
     /// Bundles that verdicts were made with since it was looked at last.
     judged_by: Arc<Mutex<BTreeSet<u64>>>,
 }
 
-impl World {
-    pub(crate) fn new() -> Self {
-        Self {
-            net: MemoryTransport::default(),
-            authority: authority::found("acme", SystemTime::now()).unwrap(),
-            folder: tempfile::tempdir().unwrap(),
-        }
+/// Accepts any document of a notification channel.
+struct AnyChannel;
+
+impl DocumentOwner for AnyChannel {
+    fn owns(&self, name: &str) -> bool {
+        is_private(name)
     }
 
-    fn fabric(&self, identity: &Identity) -> Arc<Fabric> {
-        let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
-        let made = authority::issue(&self.authority.key, identity, now, life).unwrap();
-        let authorities = &self.authority.certificate;
-        let shown = Credentials::of_pem(authorities, &made.certificate, &made.key).unwrap();
-        Arc::new(Fabric::new(shown, Arc::new(self.net.clone()), None, 1))
+    fn prepare<'a>(self: Arc<Self>, _: &'a str, _: &'a [u8]) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async { Ok(()) })
+    }
+}
+
+impl World {
+    fn new() -> Self {
+        Self { net: TestNetwork::default(), folder: tempfile::tempdir().unwrap() }
     }
 
     fn operator(&self) -> Arc<Fabric> {
-        self.fabric(&Identity::operator("acme", "me").unwrap())
+        self.net.connect(&Identity::operator("acme", "me").unwrap())
     }
 
     /// Starts a node. Its region is its name's first part; the first one votes alone.
-    pub(crate) async fn start(
-        &self,
-        name: &str,
-        id: Option<u64>,
-        incarnation: u64,
-        seed: &str,
-    ) -> Node {
-        let region = name.split('-').next().unwrap().to_owned();
-        let fabric = self.fabric(&Identity::node("acme", &region, name).unwrap());
-        let id = match id {
-            Some(id) => id,
-            None => ask_for_id(&fabric, &[seed.to_owned()], name, LONG).await.unwrap(),
-        };
+    async fn start(&self, name: &str, id: Option<u64>, incarnation: u64, seed: &str) -> Node {
         let path = self.folder.path().join(name);
         std::fs::create_dir_all(&path).unwrap();
-        let founds = seed.is_empty() && incarnation == 1;
-        let me = Me {
-            id,
-            name: name.into(),
-            region,
-            address: name.into(),
-            incarnation,
-            votes: seed.is_empty(),
-        };
         let rollout = Arc::new(Rollout::default());
-        let seeds = if seed.is_empty() { Vec::new() } else { vec![seed.to_owned()] };
-        let parts = Parts {
-            fabric: Arc::clone(&fabric),
-            listener: Box::new(self.net.listen(name)),
-            storage: Storage::open(&path, Fatal::new(|e| panic!("{e}"))).unwrap(),
-            threats: replication::Storage::open(&path, "acme", Fatal::new(|e| panic!("{e}")))
-                .unwrap(),
-            wall: Arc::new(|| threat::Timestamp::from_micros(1_000_000)),
-            profile: Profile::LAN,
-            seeds,
-            data: Arc::new(crate::datapath::DataPath::default()),
-            models: rollout.clone(),
-            actors: Arc::new(cluster::fabric::Silent),
-            nonce: id * 1_000 + incarnation,
-            clock: Arc::new(TokioClock::start()),
-        };
-        let member = Member::start(me.clone(), parts, founds).await.unwrap();
-        let attending = member.attend();
-        timeout(LONG, member.admitted()).await.unwrap();
+        let spec = MemberSpec { name, id, incarnation, seed };
+        let running = self.net.start(spec, &path, rollout.clone()).await;
+        running.services.register(&rollout);
+        let (me, view) = (running.member.me().clone(), running.member.view());
         let (host, budget) = (ModelHost::new(None), Budget::PerMillion(10.0));
         let rules = Arc::new(rules(&path));
         let store = Arc::new(Store::open(&path.join("events.redb")).unwrap());
         let watch = rollout.begin(Needs {
             store: Arc::clone(&store),
-            fabric: Arc::clone(&fabric),
-            view: member.view(),
+            fabric: Arc::clone(&running.fabric),
+            view,
             me: me.clone(),
             host: host.clone(),
             budget,
             given: Given::new(Documents::open(&path), Arc::clone(&rules)),
-            sinks: Sinks::new(sinks::Needs {
-                fabric: Arc::clone(&fabric),
-                view: member.view(),
-                me: me.clone(),
-                cluster: Arc::new(cluster_view(&member)),
-                threats: Arc::clone(member.replication()),
-                data: path.clone(),
-                losses: Default::default(),
-                clock: Arc::new(SystemClock::start()),
-            }),
-            retraining: retraining(&member, (&fabric, &store), &path, &host),
-            responses: responses(&member, &store, &path),
+            document_owners: vec![Arc::new(AnyChannel)],
             clock: Arc::new(SystemClock::start()),
             losses: Default::default(),
         });
         let judged_by = Arc::new(Mutex::default());
-        let judging = judge(id, host.clone(), watch, Arc::clone(&judged_by));
-        let running = Arc::clone(&rollout);
+        let judging = judge(me.id, host.clone(), watch, Arc::clone(&judged_by));
+        let service = Arc::clone(&rollout);
         let tasks =
-            vec![tokio::spawn(judging), tokio::spawn(async move { drop(running.run().await) })];
-        Node { rules, member, rollout, host, tasks, _attending: attending, judged_by }
+            vec![tokio::spawn(judging), tokio::spawn(async move { drop(service.run().await) })];
+        Node { rules, running, rollout, host, tasks, judged_by }
     }
-}
-
-fn responses(member: &Member, store: &Arc<Store>, path: &Path) -> Arc<Responses> {
-    Responses::new(responding::Needs {
-        view: member.view(),
-        cluster: Arc::new(cluster_view(member)),
-        threats: Arc::clone(member.replication()),
-        changed: responding::Changed::new(1),
-        losses: Default::default(),
-        outside: Arc::new(Machine { store: Arc::clone(store), data: path.to_owned() }),
-        clock: Arc::new(SystemClock::start()),
-    })
-}
-
-fn retraining(
-    member: &Member,
-    (fabric, store): (&Arc<Fabric>, &Arc<Store>),
-    path: &std::path::Path,
-    host: &ModelHost,
-) -> Arc<Retraining> {
-    Retraining::new(retraining::Needs {
-        fabric: Arc::clone(fabric),
-        view: member.view(),
-        me: member.me().clone(),
-        cluster: Arc::new(cluster_view(member)),
-        threats: Arc::clone(member.replication()),
-        store: Arc::clone(store),
-        data: path.to_owned(),
-        host: host.clone(),
-        budget: Budget::PerMillion(10.0),
-        clock: Arc::new(SystemClock::start()),
-    })
 }
 
 /// Judges ordinary events, batch after batch, each under what the host says.
@@ -244,11 +164,11 @@ impl Node {
     }
 
     fn stage(&self, version: u64) -> Option<Stage> {
-        self.member.read(|log| log.bundles().all().get(&version).map(|b| b.stage.clone())).1
+        self.running.member.read(|log| log.bundles().all().get(&version).map(|b| b.stage.clone())).1
     }
 
     async fn done(&self, command: Command) {
-        let reply = self.member.propose(command).await.unwrap();
+        let reply = self.running.member.propose(command).await.unwrap();
         assert_eq!(reply.refusal(), None);
     }
 
@@ -257,24 +177,14 @@ impl Node {
         std::mem::take(&mut *lock(&self.judged_by))
     }
 
-    /// What it tells targets with.
-    pub(crate) fn sinks(&self) -> Arc<Sinks> {
-        Arc::clone(&self.rollout.core.get().unwrap().needs.sinks)
-    }
-
-    /// The threats that it knows.
-    pub(crate) fn threats(&self) -> &replication::Replication {
-        self.member.replication()
-    }
-
-    pub(crate) async fn end(self) {
+    async fn end(self) {
         for task in &self.tasks {
             task.abort();
         }
         for task in self.tasks {
             let _ = task.await;
         }
-        self.member.shutdown().await.unwrap();
+        self.running.member.shutdown().await.unwrap();
     }
 }
 
@@ -330,14 +240,14 @@ async fn a_good_bundle_reaches_all_and_poison_stays_in_its_region_and_goes() {
             || eu.stage(version2) == Some(Stage::RolledBack)
     })
     .await;
-    let _ = eu.member.propose(canary(version2, "ap")).await.unwrap();
+    let _ = eu.running.member.propose(canary(version2, "ap")).await.unwrap();
     until("it is taken back", || eu.stage(version2) == Some(Stage::RolledBack)).await;
     until("all use the good one", || all.iter().all(|n| n.judged_by() == [good.id()].into())).await;
-    let steps = eu.member.read(|log| log.bundles().all()[&version2].steps.clone()).1;
+    let steps = eu.running.member.read(|log| log.bundles().all()[&version2].steps.clone()).1;
     let (.., why) = steps.last().unwrap();
     // Who sees it first is a matter of time: its shadow, or the other regions.
     assert!(why.contains("new alarms") || why.contains("more alarms than"), "{why}");
-    assert_eq!(eu.member.read(|log| log.bundles().active()).1, Some(version));
+    assert_eq!(eu.running.member.read(|log| log.bundles().active()).1, Some(version));
     for node in [eu, us, ap] {
         node.end().await;
     }
@@ -390,7 +300,8 @@ async fn all_nodes_use_the_rules_that_they_were_given() {
     let give = async |known, text: &str| {
         asking::give(&operator, "us-1", (RULES, known), &pack(text.as_bytes())).await
     };
-    let version = || eu.member.read(|log| log.documents().all().get(RULES).map(|d| d.version)).1;
+    let version =
+        || eu.running.member.read(|log| log.documents().all().get(RULES).map(|d| d.version)).1;
     let titles = |node: &Node| -> Vec<String> {
         node.rules.now().rules().map(|rule| rule.title.to_owned()).collect()
     };
@@ -444,18 +355,13 @@ async fn what_is_secret_in_a_target_goes_with_it() {
     let world = World::new();
     let eu = world.start("eu-1", Some(1), 1, "").await;
     let (operator, name) = (world.operator(), "notify/soc.json");
-    let packed = |key: &str| {
-        let wanted = json!({ "target": { "kind": "pagerduty", "key": key } });
-        let wanted = serde_json::from_value(wanted).unwrap();
-        let (now, salt) = (threat::Timestamp::default(), key.to_owned());
-        let config = Config::new("soc", wanted, "me", now, salt).unwrap();
-        pack(&serde_json::to_vec(&config).unwrap())
-    };
+    let packed = |key: &str| pack(key.as_bytes());
     let blob = |packed: &[u8]| {
         let store = &eu.rollout.core.get().unwrap().needs.store;
         store.view().unwrap().blob(*blake3::hash(packed).as_bytes()).unwrap()
     };
-    let version = || eu.member.read(|log| log.documents().all().get(name).map(|d| d.version)).1;
+    let version =
+        || eu.running.member.read(|log| log.documents().all().get(name).map(|d| d.version)).1;
     let [first, refused, second] = ["first", "refused", "second"].map(packed);
     asking::give(&operator, "eu-1", (name, None), &first).await.unwrap();
     until("it is here", || {
@@ -497,17 +403,17 @@ async fn who_was_away_catches_up_and_who_cannot_get_it_is_shown() {
     until("us uses it again", || us.judged_by() == [good.id()].into()).await;
     // A bundle that nobody holds: all stay with what they have, and say so.
     let unknown = Command::RegisterBundle { hash: [7; 32], evidence: "test".into() };
-    let Reply::Version(lost) = eu.member.propose(unknown).await.unwrap() else { panic!() };
+    let Reply::Version(lost) = eu.running.member.propose(unknown).await.unwrap() else { panic!() };
     eu.done(shadow(lost)).await;
     let missing = |n: &Node| n.standing().held.get(&lost).is_some_and(|h| h.contains("missing"));
     until("it is shown", || missing(&eu) && missing(&us)).await;
-    let refused = eu.member.propose(canary(lost, "eu")).await.unwrap();
+    let refused = eu.running.member.propose(canary(lost, "eu")).await.unwrap();
     assert!(refused.refusal().is_some(), "no node is ready with it");
     assert_eq!((eu.standing().uses, us.standing().uses), (Some(version), Some(version)));
     // Models are for who may change them, and what is no bundle is told.
     let ask = message::ModelRequest::Has(*blake3::hash(&bytes).as_bytes());
     let analyst = Identity::operator_as("acme", "you", regions::roles::Role::Analyst).unwrap();
-    assert!(asking::ask(&world.fabric(&analyst), "eu-1", &ask, &[]).await.is_err());
+    assert!(asking::ask(&world.net.connect(&analyst), "eu-1", &ask, &[]).await.is_err());
     assert!(asking::ask(&operator, "eu-1", &ask, &[]).await.is_ok());
     let bad = asking::register(&operator, "eu-1", b"no bundle", false).await.unwrap_err();
     assert!(bad.to_string().contains("does not pass its test"), "{bad}");
@@ -541,7 +447,9 @@ async fn unusable_bundle_raises_a_warning() {
     let bytes = b"no bundle".to_vec();
     let hash = *blake3::hash(&bytes).as_bytes();
     let register = Command::RegisterBundle { hash, evidence: "test".into() };
-    let Reply::Version(version) = eu.member.propose(register).await.unwrap() else { panic!() };
+    let Reply::Version(version) = eu.running.member.propose(register).await.unwrap() else {
+        panic!()
+    };
     eu.rollout.core.get().unwrap().put(bytes).await.unwrap();
     eu.done(shadow(version)).await;
     let expected = format!("cannot use model bundle {version}");

@@ -4,20 +4,14 @@
 use super::address::Allowed;
 use super::filter::Filter;
 use super::targets::Target;
+use crate::host::documents::{MAX_CHANNEL_NAME_BYTES, is_channel_name};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use threat::{Severity, Timestamp};
 use utoipa::ToSchema;
 
-/// What the names of these documents begin and end with.
-const FOLDER: &str = "notify/";
-const ENDING: &str = ".json";
-
 /// The format of the documents.
 const FORMAT: u32 = 1;
-
-/// Bytes of a target's name.
-const NAME_BYTES: usize = 64;
 
 /// Text that no answer, log or error has in it.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -82,23 +76,6 @@ struct Head {
     format: u32,
 }
 
-/// The name of the document of a target.
-pub fn document(name: &str) -> String {
-    format!("{FOLDER}{name}{ENDING}")
-}
-
-/// The target that a document is of, if it is of one.
-pub fn target_of(document: &str) -> Option<&str> {
-    let name = document.strip_prefix(FOLDER)?.strip_suffix(ENDING)?;
-    is_name(name).then_some(name)
-}
-
-/// Whether a target may have this name: it is part of the names of files.
-pub fn is_name(name: &str) -> bool {
-    let fits = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-' || c == b'_';
-    (1..=NAME_BYTES).contains(&name.len()) && name.bytes().all(fits)
-}
-
 impl Wanted {
     /// Where it may be.
     pub const fn allowed(&self) -> Allowed {
@@ -132,9 +109,9 @@ impl Config {
         now: Timestamp,
         salt: String,
     ) -> Result<Self, String> {
-        if !is_name(name) {
+        if !is_channel_name(name) {
             return Err(format!(
-                "{name:?}: names have up to {NAME_BYTES} lower-case letters, digits, - and _"
+                "{name:?}: names have up to {MAX_CHANNEL_NAME_BYTES} lower-case letters, digits, - and _"
             ));
         }
         wanted.check()?;
@@ -194,6 +171,7 @@ pub fn unread(error: &serde_json::Error) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::host::documents::{channel_document, target_of};
 
     #[test]
     fn documents_keep_secrets_to_themselves_and_later_ones_are_refused() {
@@ -213,7 +191,7 @@ mod tests {
             let error = serde_json::from_str::<Wanted>(wrong).unwrap_err();
             assert!(!unread(&error).contains("secret"));
         }
-        assert_eq!(target_of(&document("soc")), Some("soc"));
+        assert_eq!(target_of(&channel_document("soc")), Some("soc"));
         assert_eq!((target_of("notify/../a.json"), target_of("rules.json")), (None, None));
     }
 }

@@ -1,21 +1,23 @@
 //! What a node knows of targets and what they were told, and what it answers about them.
 
-use super::config::{Config, document, target_of};
+use super::config::Config;
 use super::limits::{FORGET_AFTER_MS, LOGGED, LOOK_EVERY, PAGE, PEER_TIME, TARGETS, TEST_TIME};
 use super::message::{Ask, Noted, Outcome, Said, Status, View as TargetView};
 use super::rounds::{Rounds, test};
 use super::told::{Entry, News, State, Told};
-use crate::datapath::ClusterView;
-use crate::host::documents::Documents;
+use crate::host::documents::{
+    DocumentOwner, Documents, channel_document, is_channel_name, target_of,
+};
 use crate::host::notes::{Error, Notes};
 use crate::monitor::{Loss, Losses};
 use crate::report::words::time;
-use crate::rollout::asking;
 use actors::ports::Clock;
 use actors::service::Service;
 use cluster::fabric::{Caller, Fabric, Permission, Resource, Who};
 use cluster::member::{Me, View};
 use cluster::replication::Replication;
+use cluster::topology::ClusterView;
+use cluster::{BoxFuture, rpc};
 use futures_util::future::join_all;
 use ractor::ActorProcessingErr;
 use regions::control_log::ControlLog;
@@ -135,7 +137,7 @@ impl Sinks {
 
     /// A target as it is agreed on, if its document is here and can be read.
     fn config(&self, name: &str, hash: &str) -> Option<Config> {
-        let text = Documents::open(&self.needs.data).text(&document(name), hash)?;
+        let text = Documents::open(&self.needs.data).text(&channel_document(name), hash)?;
         match Config::read(name, &text) {
             Ok(config) => Some(config),
             Err(reason) => {
@@ -182,7 +184,7 @@ impl Sinks {
     ///
     /// # Errors
     /// Why there can be no such target.
-    pub async fn begin(self: &Arc<Self>, name: &str) -> Result<(), String> {
+    async fn begin(self: &Arc<Self>, name: &str) -> Result<(), String> {
         let named = self.named();
         let known = named.get(name).map(|(hash, _)| self.config(name, hash));
         if known.is_none() && named.len() >= TARGETS {
@@ -231,7 +233,7 @@ impl Sinks {
             let ask = &ask;
             async move {
                 // Who does not hear of it repeats some messages, with the same ids.
-                let _ = timeout(PEER_TIME, asking::sinks(&self.needs.fabric, &address, ask)).await;
+                let _ = rpc::call::<Self>(&self.needs.fabric, &address, ask, PEER_TIME).await;
             }
         };
         let peers = self.needs.cluster.peers();
@@ -290,8 +292,8 @@ impl Sinks {
         let (mut all, mut after) = (Vec::new(), None);
         loop {
             let ask = Ask::Told(name.to_owned(), after);
-            let asked = asking::sinks(&self.needs.fabric, &address, &ask);
-            let Ok(Ok(Said::Told(news))) = timeout(PEER_TIME, asked).await else { return all };
+            let asked = rpc::call::<Self>(&self.needs.fabric, &address, &ask, PEER_TIME);
+            let Ok(Said::Told(news)) = asked.await else { return all };
             let last: Option<ThreatId> = news.threats.last().map(|(id, _)| *id);
             let is_last = news.threats.len() < PAGE;
             all.push(news);
@@ -303,21 +305,18 @@ impl Sinks {
     }
 
     /// Answers about targets.
-    pub async fn answer(self: &Arc<Self>, caller: &Caller, ask: Ask) -> Said {
+    async fn answer(self: &Arc<Self>, caller: &Caller, ask: Ask) -> Said {
         let is_node = matches!(caller.identity.who, Who::Node { .. });
         let failed = |error: Error| Said::Failed(error.to_string());
         match ask {
             Ask::List => Said::Targets(self.list()),
             Ask::Log => Said::Log(self.notes.logged(LOGGED)),
-            Ask::Test(name) => match caller.may(Permission::Write(Resource::Playbooks)) {
-                Ok(()) => self.test(&name).await,
-                Err(reason) => Said::Failed(reason),
-            },
+            Ask::Test(name) => self.test(&name).await,
             // Whoever asks begins with the first page, once a day or when it takes over.
             Ask::Told(name, after) if is_node => {
                 self.page(name, after).await.map_or_else(failed, Said::Told)
             }
-            Ask::Tell(name, news) if is_node && super::config::is_name(&name) => {
+            Ask::Tell(name, news) if is_node && is_channel_name(&name) => {
                 let told = self.on_disk(move |notes| notes.tell(&name, &news));
                 told.await.map_or_else(failed, |()| Said::Done)
             }
@@ -367,16 +366,54 @@ impl Sinks {
     }
 }
 
+impl rpc::Service for Sinks {
+    const NAME: &'static str = "notify";
+    type Request = Ask;
+    type Response = Said;
+
+    fn permission(request: &Ask) -> Permission {
+        match request {
+            Ask::Test(_) => Permission::Write(Resource::Playbooks),
+            _ => Permission::Read,
+        }
+    }
+
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: Ask,
+    ) -> BoxFuture<'_, Result<Said, rpc::Error>> {
+        Box::pin(async move { Ok(self.answer(caller, request).await) })
+    }
+}
+
+impl DocumentOwner for Sinks {
+    fn owns(&self, name: &str) -> bool {
+        target_of(name).is_some()
+    }
+
+    fn prepare<'a>(
+        self: Arc<Self>,
+        name: &'a str,
+        text: &'a [u8],
+    ) -> BoxFuture<'a, Result<(), String>> {
+        Box::pin(async move {
+            let channel = target_of(name).unwrap_or(name);
+            Config::read(channel, text)?;
+            self.begin(channel).await
+        })
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::rollout::tests::World;
+    use crate::sinks::tests::TestNode;
 
     #[tokio::test(flavor = "multi_thread")]
     async fn what_was_told_is_read_once_for_all_its_pages() {
-        let world = World::new();
-        let node = world.start("eu-1", Some(1), 1, "").await;
-        let sinks = node.sinks();
+        let node = TestNode::start().await;
+        let sinks = Arc::clone(&node.sinks);
         let entry = Entry { at: sinks.now(), said: 1, state: State::default() };
         let all: Vec<_> = (1..=2 * PAGE as u128 + 1).map(|id| (ThreatId(id), entry)).collect();
         sinks.notes.tell("soc", &News { threats: all.clone(), gone: None }).unwrap();

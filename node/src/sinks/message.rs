@@ -3,6 +3,7 @@
 use super::config::Config;
 use super::filter::Filter;
 use super::told::News;
+use cluster::rpc::JsonMessage;
 use serde::{Deserialize, Serialize};
 use threat::ThreatId;
 use utoipa::ToSchema;
@@ -126,3 +127,6 @@ pub struct Noted {
     /// Why it was not taken.
     pub why: Option<String>,
 }
+
+impl JsonMessage for Ask {}
+impl JsonMessage for Said {}

@@ -516,20 +516,19 @@ pub async fn test(sinks: &Sinks, config: &Config) -> Result<(), String> {
 mod tests {
     use super::*;
     use crate::host::outgoing::tests::mail_server;
-    use crate::rollout::tests::World;
     use crate::sinks::config::Wanted;
+    use crate::sinks::tests::TestNode;
     use crate::sinks::tests::record;
     use threat::Severity;
 
     #[tokio::test(flavor = "multi_thread")]
     async fn a_message_that_is_refused_holds_up_no_other() {
         let (server, letters) = mail_server(|line| line.contains("10.0.0.1"));
-        let world = World::new();
-        let node = world.start("eu-1", Some(1), 1, "").await;
+        let node = TestNode::start().await;
         // The gravest is told first.
         let all = [(1, Severity::Critical), (2, Severity::High), (3, Severity::High)];
         let all = all.map(|(n, severity)| record(&format!("10.0.0.{n}"), severity));
-        node.threats().fold(all.into()).await.unwrap();
+        node.running.member.replication().fold(all.into()).await.unwrap();
         let wanted: Wanted = serde_json::from_value(serde_json::json!({
             "target": { "kind": "mail", "to": ["ann@a.example"], "from": "w@a.example",
                         "server": server, "tcp": true },
@@ -537,7 +536,7 @@ mod tests {
         }))
         .unwrap();
         let config = Config::new("soc", wanted, "me", Timestamp::default(), "salt".into()).unwrap();
-        let mut rounds = Rounds::new(node.sinks(), Arc::new(config), Told::default());
+        let mut rounds = Rounds::new(Arc::clone(&node.sinks), Arc::new(config), Told::default());
         for _ in 0..3 {
             rounds.round().await;
         }

@@ -2,10 +2,16 @@
 
 use super::sending::Around;
 use super::stories::{Story, fold};
+use super::{Needs, Sinks};
+use crate::host::SystemClock;
+use cluster::fabric::Silent;
 use cluster::replication::Record;
+use cluster::testing::{MemberSpec, TestMember, TestNetwork};
+use cluster::topology::cluster_view;
 use regions::clock::{Replica, Stamp};
 use regions::threats::{Count, Handling, Said, Status};
 use std::collections::BTreeMap;
+use std::sync::Arc;
 use threat::entity::Entity;
 use threat::threats::Indicators;
 use threat::{Host, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp};
@@ -91,4 +97,35 @@ pub fn golden(name: &str, got: &str) {
     }
     let golden = std::fs::read_to_string(&path).unwrap_or_default();
     assert_eq!(got, golden, "UPDATE_GOLDEN=1 writes {path} anew");
+}
+
+/// The notification service of a single-node cluster.
+pub struct TestNode {
+    pub sinks: Arc<Sinks>,
+    pub running: TestMember,
+    _dir: tempfile::TempDir,
+}
+
+impl TestNode {
+    pub async fn start() -> Self {
+        let dir = tempfile::tempdir().unwrap();
+        let spec = MemberSpec { name: "eu-1", id: Some(1), incarnation: 1, seed: "" };
+        let running = TestNetwork::default().start(spec, dir.path(), Arc::new(Silent)).await;
+        let member = &running.member;
+        let sinks = Sinks::new(Needs {
+            fabric: Arc::clone(&running.fabric),
+            view: member.view(),
+            me: member.me().clone(),
+            cluster: Arc::new(cluster_view(member)),
+            threats: Arc::clone(member.replication()),
+            data: dir.path().to_owned(),
+            losses: Default::default(),
+            clock: Arc::new(SystemClock::start()),
+        });
+        Self { sinks, running, _dir: dir }
+    }
+
+    pub async fn end(self) {
+        self.running.member.shutdown().await.unwrap();
+    }
 }

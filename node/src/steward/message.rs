@@ -1,5 +1,6 @@
 //! What a steward is asked and answers.
 
+use cluster::rpc::{Error, Message};
 use flow::tree::Status;
 use serde::{Deserialize, Serialize};
 use threat::codec;
@@ -136,10 +137,22 @@ pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
     codec::encode(VERSION, message)
 }
 
-/// The message of some bytes.
-///
-/// # Errors
-/// Those that are none.
-pub fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, codec::Error> {
-    codec::decode(VERSION, bytes)
+impl Message for StewardRequest {
+    fn encode(&self) -> Result<Vec<u8>, Error> {
+        encode(self).map_err(Error::malformed)
+    }
+
+    fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        codec::decode(VERSION, bytes).map_err(Error::malformed)
+    }
+}
+
+impl Message for StewardResponse {
+    fn encode(&self) -> Result<Vec<u8>, Error> {
+        encode(self).map_err(Error::malformed)
+    }
+
+    fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        codec::decode(VERSION, bytes).map_err(Error::malformed)
+    }
 }

@@ -185,7 +185,7 @@ async fn any_node_tells_of_the_actors_of_all_nine_in_time() {
     assert!(state("node/cluster/membership").contains("\"us-2\""));
     let unknown = StewardRequest::Everywhere { node: Some("xx".into()), states: false };
     let refused = ask(&operator, &nodes[0].address, &unknown, LONG).await.unwrap_err();
-    assert!(refused.contains("eu-1, eu-2"), "{refused}");
+    assert!(refused.to_string().contains("eu-1, eu-2"), "{refused}");
     for node in nodes {
         node.end().await;
     }

@@ -5,14 +5,13 @@ use super::seen::{Seen, seen};
 use crate::journal::{Deed, Responded, What};
 use crate::plan::MILLI;
 use cluster::BoxFuture;
-use cluster::fabric::{Answer, Caller};
-use node::responding::{Outside, Responses, config};
-use node::rollout::message::{ModelRequest, ModelResponse, decode, encode};
+use node::host::documents::RESPONSE_CONFIG;
+use node::responding::Outside;
 use regions::control_log::{Command, Hash};
 use response::actions::{Reply, Request};
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 /// The name of the playbook.
@@ -32,7 +31,7 @@ const SLOWEST: u64 = 800 * MILLI;
 
 /// What makes configuration and playbook known, in this order.
 pub fn commands() -> [Command; 3] {
-    let (name, hash) = (config::NAME.into(), [9; 32]);
+    let (name, hash) = (RESPONSE_CONFIG.into(), [9; 32]);
     [
         Command::PutDocument { name, expected: None, hash: Some(hash), by: "clients".into() },
         Command::PublishPlaybook { name: PLAYBOOK.into(), version: 1, hash },
@@ -106,23 +105,5 @@ impl Outside for Actuators {
 
     fn addresses(&self, _: Vec<String>) -> BoxFuture<'_, Vec<IpAddr>> {
         Box::pin(async { Vec::new() })
-    }
-}
-
-/// Answers about runs in the place of a node's rollout, which this world has none of.
-#[derive(Default)]
-pub struct Desk(pub OnceLock<Arc<Responses>>);
-
-impl Desk {
-    async fn said(&self, caller: &Caller, request: &[u8]) -> Option<Vec<u8>> {
-        let (ModelRequest::Responses, ask) = decode(request).ok()? else { return None };
-        let said = self.0.get()?.answer(caller, serde_json::from_slice(ask).ok()?).await;
-        encode(&ModelResponse::Responses, &serde_json::to_vec(&said).ok()?).ok()
-    }
-}
-
-impl Answer for Desk {
-    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
-        Box::pin(async move { self.said(caller, &request).await.unwrap_or_default() })
     }
 }

@@ -2,7 +2,7 @@
 //! simulated disk. It judges what clients send, and each verdict is seen.
 
 use super::actors::Planted;
-use super::actuators::{Actuators, Desk};
+use super::actuators::Actuators;
 use super::host::Common;
 use super::part::Told;
 use super::seen::{Seen, seen};
@@ -18,14 +18,16 @@ use actors::service::Service;
 use cluster::coordinator::{self, TokioClock};
 use cluster::fabric::Fabric;
 use cluster::member::Member;
+use cluster::rpc::Registry;
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
 use detection::features::FeatureBatch;
 use detection::rules::RuleSet;
 
+use cluster::topology::{ClusterView, cluster_view};
 use node::assembly::{EDGE, LEARNING, Parts};
-use node::datapath::{ClusterView, DataPath, Needs};
-use node::membership::{cluster_view, services};
+use node::datapath::{DataPath, Needs};
+use node::membership::services;
 use node::responding::{self, Responses};
 use node::traces::Traces;
 use node::{recorder, run};
@@ -34,14 +36,13 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use store::Store;
-use threat::lock;
-use threat::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource};
+use threat::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource, lock};
 
 /// What it takes to judge.
 pub struct Detecting {
     pub at: usize,
     pub data: Arc<DataPath>,
-    pub desk: Arc<Desk>,
+    pub registry: Arc<Registry>,
     pub store: Arc<Store>,
     pub rules: Arc<RuleSet>,
     pub models: Option<Arc<Bundle>>,
@@ -71,7 +72,7 @@ impl Detecting {
         Ok(Self {
             at,
             data,
-            desk: Arc::default(),
+            registry: Arc::default(),
             store: Arc::new(Store::with_backend(disk.backend())?),
             rules: Arc::clone(&common.rules),
             models: common.models.clone(),
@@ -96,7 +97,8 @@ impl Detecting {
                 clock,
             });
             let [.., runs, selector] = &mut edge;
-            [*runs, *selector] = self.desk.0.get_or_init(|| responses).services();
+            self.registry.register(&responses);
+            [*runs, *selector] = responses.services();
         }
         edge
     }

@@ -2,7 +2,6 @@
 //! process ends, the runtime is dropped with all that ran on it, and the disks keep what they keep.
 
 use super::actors::Planted;
-use super::actuators::Desk;
 use super::detection::Detecting;
 use super::disks::Disks;
 use super::net::{Shared, TICK};
@@ -191,9 +190,8 @@ impl Host {
             profile: profile(plan),
             seeds,
             data,
-            models: detecting.as_ref().map(|it| Arc::clone(&it.desk)).unwrap_or_default()
-                as Arc<Desk>,
-            actors: Arc::new(Silent),
+            bulk: Arc::new(Silent),
+            services: detecting.as_ref().map(|it| Arc::clone(&it.registry)).unwrap_or_default(),
             nonce: seed,
             clock: Arc::new(TokioClock::start()) as Arc<dyn Clock>,
         };

@@ -6,12 +6,13 @@ use super::actuators::PLAYBOOK;
 use super::clients::Around;
 use super::seen::seen;
 use crate::journal::{Deed, Responded, What};
+use cluster::rpc;
+use node::responding::Responses;
 use node::responding::message::{Ask, Begin, Detail, Reply, Said, Word};
-use node::rollout::asking;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// Purpose of a drawn number.
 const MIND: u64 = 131;
@@ -112,7 +113,11 @@ impl Responder {
         self.requests += 1;
         let nodes = &self.around.plan.nodes;
         let address = &nodes[self.requests % nodes.len()].name;
-        timeout(PATIENCE, asking::responses(&self.around.fabric, address, ask)).await.ok()?.ok()
+        match rpc::call::<Responses>(&self.around.fabric, address, ask, PATIENCE).await {
+            Ok(response) => Some(response),
+            Err(rpc::Error::Transport(_)) => None,
+            Err(error) => Some(Said::Failed(error.to_string())),
+        }
     }
 
     fn draw(&self, what: u64) -> u64 {

@@ -8,6 +8,7 @@ use crate::datapath::message::{DataRequest, DataResponse};
 use ::detection::features::FeatureBatch;
 use ::detection::rules::window_fields::WindowField;
 use actors::detection::watch::Watch;
+use cluster::topology::Peer;
 use std::time::Instant;
 use store::EntityState;
 use threat::Verdict;

@@ -1,6 +1,7 @@
 //! The cluster around the nodes of a test.
 
 use super::*;
+use cluster::topology::{Owner, Peer};
 use std::time::Instant;
 
 /// Who owns each workload, and which nodes there are: what the control log says elsewhere.

@@ -1,0 +1,162 @@
+//! Typed remote procedure calls to the subsystems of a node, on the control lane.
+//!
+//! A subsystem implements [`Service`] and adds itself to the node's [`Registry`]. Clients use
+//! [`call`]. The registry decodes each request, checks the caller's permission and encodes the
+//! result. Nodes of older releases have no registry; `legacy` translates to and from their formats.
+
+pub(crate) mod legacy;
+mod registry;
+
+pub use registry::Registry;
+
+use crate::BoxFuture;
+use crate::control::{self, ControlRequest, ControlResponse, UNDECODABLE};
+use crate::fabric::{Caller, Fabric, Permission};
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+use std::fmt::Display;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// A subsystem that handles requests from operators and other nodes.
+pub trait Service: Send + Sync + 'static {
+    /// The name on the wire. A released name never changes.
+    const NAME: &'static str;
+    type Request: Message;
+    type Response: Message;
+
+    /// Returns the permission that an operator needs for `request`.
+    fn permission(_request: &Self::Request) -> Permission {
+        Permission::Read
+    }
+
+    /// Returns the audit log's text for a request that changes something. Only an operator's
+    /// requests are audited here: those of a node came through its API, which has audited them.
+    fn audit(_request: &Self::Request) -> Option<String> {
+        None
+    }
+
+    /// Handles a request whose caller has the required permission.
+    fn handle(
+        self: Arc<Self>,
+        caller: &Caller,
+        request: Self::Request,
+    ) -> BoxFuture<'_, Result<Self::Response, Error>>;
+}
+
+/// The encoding of a request or response.
+pub trait Message: Sized + Send + Sync {
+    fn encode(&self) -> Result<Vec<u8>, Error>;
+    fn decode(bytes: &[u8]) -> Result<Self, Error>;
+}
+
+/// Marks a [`Message`] that is encoded as JSON, because it shares its types with the HTTP API.
+pub trait JsonMessage: Serialize + DeserializeOwned + Send + Sync {}
+
+impl<T: JsonMessage> Message for T {
+    fn encode(&self) -> Result<Vec<u8>, Error> {
+        serde_json::to_vec(self).map_err(Error::malformed)
+    }
+
+    fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        serde_json::from_slice(bytes).map_err(Error::malformed)
+    }
+}
+
+impl Message for Vec<u8> {
+    fn encode(&self) -> Result<Vec<u8>, Error> {
+        Ok(self.clone())
+    }
+
+    fn decode(bytes: &[u8]) -> Result<Self, Error> {
+        Ok(bytes.to_vec())
+    }
+}
+
+/// A failed call.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// No response arrived; see [`control::Error::may_have_arrived`].
+    #[error(transparent)]
+    Transport(#[from] control::Error),
+    /// A request or response could not be encoded or decoded.
+    #[error("{UNDECODABLE}: {0}")]
+    Malformed(String),
+    /// The service changed nothing.
+    #[error("{0}")]
+    Rejected(String),
+    /// The change may have been applied.
+    #[error("{OUTCOME_UNKNOWN}{0}")]
+    OutcomeUnknown(String),
+}
+
+/// The prefix of an unknown outcome. Older releases have a single variant for all failures, so
+/// the prefix carries the distinction through their formats.
+const OUTCOME_UNKNOWN: &str = "outcome unknown; it may have been applied: ";
+
+impl Error {
+    pub fn malformed(error: impl Display) -> Self {
+        Self::Malformed(error.to_string())
+    }
+
+    pub fn rejected(reason: impl Display) -> Self {
+        Self::Rejected(reason.to_string())
+    }
+
+    pub fn outcome_unknown(cause: impl Display) -> Self {
+        Self::OutcomeUnknown(cause.to_string())
+    }
+
+    /// Returns the error for a response of another kind than the request calls for.
+    pub fn unexpected(response: &impl std::fmt::Debug) -> Self {
+        Self::Malformed(format!("unexpected response {response:?}"))
+    }
+
+    /// Parses the text of a failure that traveled inside a response.
+    pub fn from_reason(reason: String) -> Self {
+        match reason.strip_prefix(OUTCOME_UNKNOWN) {
+            Some(cause) => Self::outcome_unknown(cause),
+            None => Self::Rejected(reason),
+        }
+    }
+}
+
+/// Calls the service `S` of the node at `address`, and waits at most `timeout`.
+pub fn call<'a, S: Service>(
+    fabric: &'a Fabric,
+    address: &'a str,
+    request: &'a S::Request,
+    timeout: Duration,
+) -> BoxFuture<'a, Result<S::Response, Error>> {
+    Box::pin(async move {
+        S::Response::decode(&call_raw(fabric, address, S::NAME, request.encode()?, timeout).await?)
+    })
+}
+
+fn call_raw<'a>(
+    fabric: &'a Fabric,
+    address: &'a str,
+    service: &'a str,
+    body: Vec<u8>,
+    timeout: Duration,
+) -> BoxFuture<'a, Result<Vec<u8>, Error>> {
+    Box::pin(async move {
+        let deadline = Instant::now() + timeout;
+        let request = ControlRequest::Call { service: service.to_owned(), body: body.clone() };
+        let mut response = control::ask(fabric, address, &request, timeout).await?;
+        // An older node has not acted on a request that it cannot decode, so the retry is safe.
+        if matches!(&response, ControlResponse::Refused(reason) if reason.starts_with(UNDECODABLE))
+            && let Some(request) = legacy::wrap_request(service, body)
+        {
+            let remaining = deadline.saturating_duration_since(Instant::now());
+            response = control::ask(fabric, address, &request, remaining).await?;
+        }
+        match response {
+            ControlResponse::Return(body) => Ok(body),
+            ControlResponse::Refused(reason) => Err(Error::from_reason(reason)),
+            ControlResponse::Unknown(cause) => Err(Error::OutcomeUnknown(cause)),
+            other => legacy::unwrap_response(other),
+        }
+    })
+}

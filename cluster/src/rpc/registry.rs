@@ -1,0 +1,55 @@
+//! Routes calls to the services of one node.
+
+use super::{Error, Message as _, Service};
+use crate::BoxFuture;
+use crate::fabric::Caller;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use threat::lock;
+
+/// The services of a node, by name. A node joins its cluster before its services exist, so they
+/// are added while the registry is in use.
+#[derive(Default)]
+pub struct Registry(Mutex<BTreeMap<&'static str, Arc<dyn Handler>>>);
+
+impl Registry {
+    /// Adds a service, in place of any earlier one with its name.
+    pub fn register<S: Service>(&self, service: &Arc<S>) {
+        lock(&self.0).insert(S::NAME, Arc::<S>::clone(service));
+    }
+
+    pub(crate) async fn dispatch(&self, service: &str, caller: &Caller, body: &[u8]) -> Handled {
+        let handler = lock(&self.0).get(service).cloned();
+        let Some(handler) = handler else {
+            let reason = format!("this node is starting, or has no service {service}; retry");
+            return Handled { change: None, result: Err(Error::Rejected(reason)) };
+        };
+        handler.call(caller, body).await
+    }
+}
+
+/// The result of a call, and its text for the audit log if it is a change.
+pub(crate) struct Handled {
+    pub change: Option<String>,
+    pub result: Result<Vec<u8>, Error>,
+}
+
+/// A [`Service`] without its types.
+trait Handler: Send + Sync {
+    fn call<'a>(self: Arc<Self>, caller: &'a Caller, body: &'a [u8]) -> BoxFuture<'a, Handled>;
+}
+
+impl<S: Service> Handler for S {
+    fn call<'a>(self: Arc<Self>, caller: &'a Caller, body: &'a [u8]) -> BoxFuture<'a, Handled> {
+        Box::pin(async move {
+            let request = S::Request::decode(body);
+            let change = request.as_ref().ok().and_then(S::audit);
+            let result = async {
+                let request = request?;
+                caller.may(S::permission(&request)).map_err(Error::Rejected)?;
+                self.handle(caller, request).await?.encode()
+            };
+            Handled { change, result: result.await }
+        })
+    }
+}
