@@ -3,7 +3,9 @@
 use crate::asking::Local;
 use anyhow::{Context, Result, bail};
 use clap::{Args, Subcommand};
-use node::host::cluster_files::{now, read, write, write_made};
+use node::host::clock::now;
+use node::host::cluster_files::write_made;
+use node::host::files::{read, write};
 use node::membership::{Identity, Role, authority};
 use serde_json::json;
 use std::path::{Path, PathBuf};

@@ -9,12 +9,12 @@ use clap::Args;
 use detection::calibration::Budget;
 use indicatif::{ProgressBar, ProgressStyle};
 use node::api::Api;
+use node::console::Console;
 use node::host::Datagrams;
 use node::host::paths::state_dir;
 use node::operations::Findings;
 use node::report::model::SourceReport;
-use node::report::words;
-use node::report::{RunReport, page};
+use node::report::{RunReport, page, words};
 use node::run::{Progress, Request};
 use node::summary;
 use std::io::{IsTerminal, Write};
@@ -188,7 +188,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
 fn serve(state: &Path, address: SocketAddr) -> Result<()> {
     // What another program has is told, and not waited for.
     drop(TcpListener::bind(address).with_context(|| format!("--serve: {address}"))?);
-    let api = Arc::new(Api::alone(Findings::in_state(state)?, address));
+    let api = Arc::new(Api::alone(Findings::in_state(state)?, address).with_frontend(Console::new));
     runtime()?.block_on(async {
         let told = async {
             let (Some(url), Some(link)) = (api.address().await, api.first_link().await) else {

@@ -3,8 +3,8 @@
 use crate::asking::{Common, say};
 use anyhow::{Context, Result};
 use clap::{Args, Subcommand, ValueEnum};
+use node::findings::view::level;
 use node::host::web::random;
-use node::operations::level;
 use node::report::words::visible;
 use node::sinks::config::{Secret, Wanted};
 use node::sinks::elastic::Elastic;

@@ -15,11 +15,11 @@ use detection::bundle::Bundle;
 use detection::calibration::Calibrator;
 use node::datapath::message::Durability;
 use node::host::ReadError;
-use node::host::cluster_files::random;
+use node::host::entropy::random;
 use node::membership::{
-    Client, Command, ControlRequest, ControlResponse, Links, NodeStatus, Reply, Request,
+    Client, Command, ControlRequest, ControlResponse, Links, NodeStatus, Reply, Request, ask,
 };
-use node::membership::{ask, operator};
+use node::operations::operator;
 use node::rollout::asking;
 use node::sending::{Sending, Sent};
 use std::collections::BTreeMap;

@@ -8,18 +8,17 @@ mod acting;
 mod agreement;
 mod around;
 mod audit;
-mod body;
+pub mod body;
 mod bundles;
 mod cursor;
 mod dashboard;
-mod docs;
 mod documents;
 mod events;
 mod exceptions;
 mod experiments;
 mod findings;
 mod folding;
-mod guard;
+pub mod guard;
 mod health;
 mod hub;
 mod issuer;
@@ -30,11 +29,11 @@ mod members;
 mod metrics;
 mod nodes;
 mod notify;
+pub mod openapi;
 mod openid;
-mod pages;
 mod passwords;
 mod people;
-mod problem;
+pub mod problem;
 mod rates;
 mod reach;
 mod reasons;
@@ -56,22 +55,22 @@ pub use problem::PROBLEM;
 pub use settings::{OFF, Settings};
 pub use tokens::is_marked;
 
-use crate::console::Console;
 use crate::host::audit::AuditFile;
 use crate::host::clock::SystemClock;
 use crate::host::experiments::Experiments;
 use crate::host::tcp::Door;
-use crate::host::{cluster_files, web};
+use crate::host::{entropy, files, web};
 use crate::monitor::Monitor;
 use crate::operations::{Findings, pass};
 use crate::responding::Changed;
 use crate::traces::Traces;
+use ::threat::Timestamp;
 use actors::ports::Clock;
 use actors::service::Service;
 use axum::extract::DefaultBodyLimit;
 use axum::http::StatusCode;
 use axum::{Router, middleware};
-use cluster::replication::Replication;
+use cluster::replication::{Record, Replication};
 use guard::Guard;
 use hub::Hub;
 use issuer::Issuer;
@@ -84,6 +83,7 @@ use regions::control_log::access::Kind;
 use regions::roles::Role;
 use repeats::Repeats;
 use rustls::version::TLS13;
+use serde_json::Value;
 use std::net::SocketAddr;
 use std::sync::{Arc, OnceLock};
 use std::time::Duration;
@@ -110,7 +110,7 @@ const HEARD_WITHIN: Duration = Duration::from_secs(4);
 pub enum Error {
     /// Its certificate or key.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Files(#[from] files::Error),
     /// A route does not say who may use it.
     #[error("{0}")]
     Route(String),
@@ -155,8 +155,6 @@ pub struct Shared {
     experiments: OnceLock<Arc<Experiments>>,
     /// The losses, warnings and metrics of the node's subsystems.
     pub monitor: Arc<Monitor>,
-    /// What the pages show.
-    pub console: Console,
 }
 
 impl Shared {
@@ -175,7 +173,7 @@ impl Shared {
             audit_file_problem,
             agreement,
             findings,
-            hub: Hub::new(web::secret()[..12].to_owned(), clock.wall()),
+            hub: Hub::new(entropy::secret()[..12].to_owned(), clock.wall()),
             kept_audit,
             cookie: format!("watchfire-{cluster}"),
             secure,
@@ -189,7 +187,6 @@ impl Shared {
             issuer: None,
             experiments: OnceLock::new(),
             monitor,
-            console: Console::default(),
         }
     }
 
@@ -212,9 +209,21 @@ impl Shared {
     }
 }
 
+/// Pages for browsers that share the API's server and access control.
+pub trait Frontend: Send + Sync {
+    /// Returns the permissions of the pages, for the guard.
+    fn permissions(&self) -> guard::Needs;
+
+    /// Returns the pages. Forms are submitted as requests to `api`.
+    fn routes(self: Arc<Self>, guard: Arc<Guard>, api: Router, openapi: &Value) -> Router;
+
+    fn findings_changed(&self, findings: &[Record]);
+}
+
 /// The API of a node, which outlives the incarnations of its actor.
 pub struct Api {
     shared: Arc<Shared>,
+    frontend: Option<Arc<dyn Frontend>>,
     settings: Settings,
     /// Where to listen; nowhere if it is off.
     wanted: Option<SocketAddr>,
@@ -231,7 +240,15 @@ impl Api {
         shared.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&shared.clock)));
         let (bound, ends, ended) = (watch::Sender::new(None), watch::Sender::new(false), false);
         let ended = watch::Sender::new(ended);
-        Self { shared: Arc::new(shared), settings, wanted, bound, ends, ended }
+        Self { shared: Arc::new(shared), frontend: None, settings, wanted, bound, ends, ended }
+    }
+
+    /// Also serves the frontend that `create` returns.
+    pub fn with_frontend<F: Frontend + 'static>(
+        self,
+        create: impl FnOnce(Arc<Shared>) -> F,
+    ) -> Self {
+        Self { frontend: Some(Arc::new(create(Arc::clone(&self.shared)))), ..self }
     }
 
     /// Has it run chaos experiments, too; before it listens.
@@ -268,14 +285,14 @@ impl Api {
 
     /// Tells streams of the threats that all nodes share.
     pub fn follow_findings(&self, threats: &Replication, traces: Traces, changed: Changed) {
-        let shared = Arc::clone(&self.shared);
+        let (shared, frontend) = (Arc::clone(&self.shared), self.frontend.clone());
         threats.follow(Box::new(move |records| {
             traces.told(&records);
             if changed.receiver_count() > 0 {
                 // Whoever listened may have left just now.
                 let _ = changed.send(Arc::new(records.clone()));
             }
-            shared.console.board.changed(&records, shared.clock.now());
+            frontend.iter().for_each(|frontend| frontend.findings_changed(&records));
             shared.hub.changed(records, shared.clock.now());
         }));
     }
@@ -378,22 +395,21 @@ impl Api {
         let in_cluster = self.shared.findings.cluster().is_some();
         let simulates = self.shared.experiments().is_some();
         let (routes, described) = described(in_cluster, simulates).split_for_parts();
-        let all = docs::describe(&described).map_err(|error| error.to_string())?;
+        let all = openapi::describe(&described).map_err(|error| error.to_string())?;
         let shared = Arc::clone(&self.shared);
         let mut needs = guard::needs(&described)?;
-        needs.extend(pages::needs());
+        needs.extend(self.frontend.iter().flat_map(|frontend| frontend.permissions()));
         let guard = Arc::new(Guard { needs, shared });
         let admit = middleware::from_fn_with_state(Arc::clone(&guard), guard::admit);
-        let routes = routes.route_layer(admit);
-        let asked = routes.clone().with_state(Arc::clone(&self.shared));
+        let routes = routes.route_layer(admit).with_state(Arc::clone(&self.shared));
+        let pages = self.frontend.clone().map(|it| it.routes(guard, routes.clone(), &all));
         let losses = self.shared.monitor.losses().clone();
-        let routes = routes
-            .merge(pages::pages(guard, asked, &all))
+        Ok(routes
+            .merge(pages.unwrap_or_default())
             .fallback(around::nothing)
             .layer(DefaultBodyLimit::max(FILE_BYTES))
             .layer(middleware::from_fn_with_state(losses, around::answer))
-            .layer(CompressionLayer::new().quality(CompressionLevel::Fastest));
-        Ok(routes.with_state(Arc::clone(&self.shared)))
+            .layer(CompressionLayer::new().quality(CompressionLevel::Fastest)))
     }
 }
 
@@ -496,6 +512,29 @@ fn simulated() -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(experiments::stop_experiment))
         .routes(routes!(experiments::replay_experiment))
         .routes(routes!(experiments::experiment_report))
+}
+
+/// What pages may use.
+impl Shared {
+    /// What was found.
+    pub const fn findings(&self) -> &Findings {
+        &self.findings
+    }
+
+    /// The steady clock.
+    pub fn now(&self) -> Duration {
+        self.clock.now()
+    }
+
+    /// The time of the day.
+    pub fn wall(&self) -> Timestamp {
+        self.clock.wall()
+    }
+
+    /// Whether all goes through TLS.
+    pub const fn is_secure(&self) -> bool {
+        self.secure
+    }
 }
 
 #[cfg(test)]

@@ -11,6 +11,7 @@ mod changes;
 mod chaos;
 mod cluster;
 mod deeds;
+mod docs;
 mod exceptions;
 mod forecast;
 mod frame;
@@ -27,19 +28,18 @@ mod needs;
 mod notify;
 mod others;
 mod overview;
-pub mod pace;
+mod pace;
+mod pages;
 mod playbooks;
 mod plot;
 mod reasons;
 mod responses;
+mod routes;
 mod search;
 mod sign_in;
 mod sources;
 mod summary;
 mod threats;
-
-pub use deeds::{Form, Routes, act};
-pub use frame::{lead, outside};
 
 use crate::api::Shared;
 use axum::extract::State;
@@ -53,14 +53,14 @@ use maud::Markup;
 use regions::control_log::access::Caller;
 use regions::roles::{Permission, Resource, Role};
 use std::collections::BTreeMap;
+use std::ops::Deref;
 use std::sync::{Arc, LazyLock};
 use threat::{Text, ThreatId};
 
-/// What consoles have in common.
-#[derive(Default)]
+/// The console of a node: the state of its API, and the caches that all pages share.
 pub struct Console {
-    /// The findings.
-    pub board: Board,
+    api: Arc<Shared>,
+    board: Board,
     sources: sources::Sources,
     pace: pace::Pace,
     reasons: incident::Reasons,
@@ -68,52 +68,29 @@ pub struct Console {
     done: deeds::Done,
 }
 
-/// Addresses of pages, for whoever is signed in.
-pub const PATHS: &[&str] = &[
-    "/",
-    "/threats",
-    "/threats/{id}",
-    "/exceptions",
-    "/notify",
-    "/actors",
-    "/cluster",
-    "/models",
-    "/playbooks",
-    "/responses",
-    "/forecast",
-    "/chaos",
-    "/audit",
-    "/summary",
-    "/search",
-    "/me",
-    "/live",
-];
+impl Console {
+    /// Creates the console for an API; pass this to `Api::with_frontend`.
+    pub fn new(api: Arc<Shared>) -> Self {
+        let (board, sources, pace, reasons, live, done) = Default::default();
+        Self { api, board, sources, pace, reasons, live, done }
+    }
+}
 
-/// Which page.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Page {
-    Overview,
-    Threats,
-    Threat(ThreatId),
-    Exceptions,
-    Notify,
-    Actors,
-    Cluster,
-    Models,
-    Playbooks,
-    Responses,
-    Forecast,
-    Chaos,
-    Audit,
-    Summary,
-    Search,
-    Me,
+impl Deref for Console {
+    type Target = Shared;
+
+    fn deref(&self) -> &Shared {
+        &self.api
+    }
 }
 
 /// What somebody looks at. Who asks for the same sees the same.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ask {
-    page: Page,
+    /// The path of the page's row in [`pages::PAGES`].
+    page: &'static str,
+    section: &'static str,
+    finding: Option<ThreatId>,
     /// What the address says after `?`.
     query: BTreeMap<String, String>,
     role: Role,
@@ -124,31 +101,18 @@ pub struct Ask {
 impl Ask {
     /// What an address of the console asks for.
     fn of(uri: &Uri, caller: &Caller) -> Option<Self> {
-        let page = match uri.path() {
-            "/" => Page::Overview,
-            "/threats" => Page::Threats,
-            "/exceptions" => Page::Exceptions,
-            "/notify" => Page::Notify,
-            "/actors" => Page::Actors,
-            "/cluster" => Page::Cluster,
-            "/models" => Page::Models,
-            "/playbooks" => Page::Playbooks,
-            "/responses" => Page::Responses,
-            "/forecast" => Page::Forecast,
-            "/chaos" => Page::Chaos,
-            "/audit" => Page::Audit,
-            "/summary" => Page::Summary,
-            "/search" => Page::Search,
-            "/me" => Page::Me,
-            other => Page::Threat(threats::id(other.strip_prefix("/threats/")?)?),
+        let (path, finding) = match uri.path().strip_prefix("/threats/") {
+            Some(id) => ("/threats/{id}", Some(threats::id(id)?)),
+            None => (uri.path(), None),
         };
+        let &pages::Page { path: page, section, .. } = pages::find(path)?;
         let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(uri);
         let mut query = query.ok()?.0;
         // It is told once, beside the page.
         query.remove("done");
-        let is_own = page == Page::Me || query.values().any(|value| value == "mine");
+        let is_own = page == "/me" || query.values().any(|value| value == "mine");
         let who = is_own.then(|| caller.name.clone());
-        Some(Self { page, query, role: caller.role, who })
+        Some(Self { page, section, finding, query, role: caller.role, who })
     }
 
     /// What the address says of something.
@@ -184,37 +148,6 @@ struct Sheet {
     right: Vec<Part>,
 }
 
-impl Shared {
-    async fn sheet(&self, ask: &Ask) -> Sheet {
-        match ask.page {
-            Page::Overview => overview::page(self, ask).await,
-            Page::Threats => threats::page(self, ask).await,
-            Page::Threat(id) => incident::page(self, ask, id).await,
-            Page::Exceptions => exceptions::page(self, ask).await,
-            Page::Notify => notify::page(self, ask).await,
-            Page::Actors => actors::page(self, ask).await,
-            Page::Cluster => cluster::page(self, ask).await,
-            Page::Models => models::page(self, ask).await,
-            Page::Playbooks => playbooks::page(self, ask).await,
-            Page::Responses => responses::page(self, ask).await,
-            Page::Forecast => forecast::page(self, ask).await,
-            Page::Chaos => chaos::page(self, ask),
-            Page::Audit => audit::page(self, ask).await,
-            Page::Summary => summary::page(self, ask).await,
-            Page::Search => search::page(self, ask).await,
-            Page::Me => me::page(ask),
-        }
-    }
-}
-
-/// The pages; that of chaos experiments where there are some.
-pub fn pages(simulates: bool) -> Router<Arc<Shared>> {
-    let is_page = |path: &&&str| **path != "/live" && (simulates || **path != "/chaos");
-    let pages = PATHS.iter().filter(is_page);
-    let pages = pages.fold(Router::new(), |all, path| all.route(path, get(show)));
-    pages.route("/live", get(live::follow))
-}
-
 /// What pages look like, and what HTML cannot do by itself.
 const STYLE: &str = concat!(include_str!("look.css"), include_str!("console/console.css"));
 const SCRIPT: &str = include_str!("console/console.js");
@@ -228,7 +161,7 @@ fn address(path: &str, text: &str) -> String {
 }
 
 /// What pages load, and where people sign in.
-pub fn files() -> Router<Arc<Shared>> {
+fn files() -> Router<Arc<Console>> {
     let css = |uri: Uri| async move { file(&uri, "text/css", STYLE) };
     let js = |uri: Uri| async move { file(&uri, "text/javascript", SCRIPT) };
     let sign_in = include_str!("console/sign-in.js");
@@ -257,7 +190,7 @@ fn file(uri: &Uri, kind: &'static str, text: &'static str) -> Response {
 }
 
 async fn show(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<Console>>,
     Extension(caller): Extension<Caller>,
     uri: Uri,
     headers: HeaderMap,
@@ -265,6 +198,6 @@ async fn show(
     let Some(ask) = Ask::of(&uri, &caller) else {
         return frame::problem(StatusCode::BAD_REQUEST, "this address is none of the console's");
     };
-    let (lights, sheet) = tokio::join!(overview::lights(&api), api.sheet(&ask));
+    let (lights, sheet) = tokio::join!(overview::lights(&api), pages::render(&api, &ask));
     frame::page(&api, &ask, &caller, &headers, &uri, &lights, &sheet)
 }

@@ -7,6 +7,7 @@
 
 mod reference;
 mod stored;
+pub mod view;
 
 pub use reference::{Error, FindingRef, parse_finding_id, stored_examples};
 pub use stored::{Stored, StoredReplay};

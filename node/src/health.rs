@@ -1,6 +1,6 @@
 //! Looks after what will hurt this node before long, and warns of it in its log.
 
-use crate::host::{cluster_files, usage};
+use crate::host::{clock, usage};
 use crate::monitor::Monitor;
 use crate::renewal::Renewal;
 use crate::steward::message::HealthView;
@@ -38,7 +38,7 @@ impl Health {
         let certificate = self
             .fabric
             .valid()
-            .map(|valid| (until(valid.end, cluster_files::now()), until(valid.end, valid.start)));
+            .map(|valid| (until(valid.end, clock::now()), until(valid.end, valid.start)));
         Vitals {
             certificate,
             not_renewed: lock(&self.not_renewed).clone(),

@@ -7,11 +7,14 @@ mod founding;
 mod services;
 
 use crate::api::{Agreement, Api, Shared, Uploads};
+use crate::console::Console;
 use crate::datapath::DataPath;
 use crate::gateway::Gateway;
 use crate::host::audit::AuditFile;
-use crate::host::clock::{BootClock, SystemClock};
-use crate::host::cluster_files::{self, Who, random};
+use crate::host::files;
+use crate::host::clock::{self, BootClock, SystemClock};
+use crate::host::cluster_files::{self, Who};
+use crate::host::entropy::{self, random};
 use crate::host::tcp::{Door, Tcp};
 use crate::monitor::Monitor;
 use crate::operations::{Cluster, Findings, Node};
@@ -19,14 +22,13 @@ use crate::responding::{CHANGES, Changed};
 use crate::rollout::Rollout;
 use crate::steward::Steward;
 use crate::traces::Traces;
-use cluster::BoxFuture;
 use cluster::consensus::{Others, Storage};
 use cluster::fabric::{Credentials, Delay, Fabric};
+use cluster::{BoxFuture, replication};
 use cluster::member::{self, Me, Parts};
-use cluster::replication;
 use cluster::rpc::Registry;
-use config::{NodeConfig, OperatorConfig};
-use std::path::{Path, PathBuf};
+use config::NodeConfig;
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 use store::Store;
@@ -52,7 +54,7 @@ pub use regions::threats::Status;
 /// others refuse what comes from an earlier start than one that they know. No node starts once a
 /// second, so that the seconds of the clock are such a number, also when a copy is restored twice.
 fn restored_start(before: u64) -> u64 {
-    let now = cluster_files::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
+    let now = clock::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     now.as_secs().max(before + 1)
 }
 
@@ -61,7 +63,9 @@ fn restored_start(before: u64) -> u64 {
 pub enum Error {
     /// A file.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Config(#[from] cluster_files::Error),
+    #[error(transparent)]
+    Files(#[from] files::Error),
     /// The certificate is of somebody else.
     #[error("the certificate is of {found}, the configuration of {expected}")]
     OtherCertificate {
@@ -245,7 +249,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             None => door.address().map_err(listen)?.to_string(),
         };
         // The files are locked from here on: two processes cannot be one node.
-        cluster_files::folder(&config.data)?;
+        files::folder(&config.data)?;
         let (storage, threats) = open(config, fatal)?;
         let storage = mark_restored(storage, how, known.as_ref());
         // Before the node votes: it may take a while, in which one that leads would do nothing.
@@ -269,7 +273,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             listener: Box::new(door),
             storage,
             threats,
-            wall: Arc::new(cluster_files::wall),
+            wall: Arc::new(clock::wall),
             // It was checked when the configuration was read.
             profile: config.profile().unwrap_or(cluster::consensus::Profile::LAN),
             seeds,
@@ -289,7 +293,8 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         let gateway = Arc::new(Gateway::new(&data));
         let shared = api_of(config, &member, &fabric, &gateway);
         let monitor = Arc::clone(&shared.monitor);
-        let api = Arc::new(Api::new(shared, config.api.clone(), wanted));
+        let api =
+            Arc::new(Api::new(shared, config.api.clone(), wanted).with_frontend(Console::new));
         let (traces, changed) = (traces(config, &monitor), Changed::new(CHANGES));
         api.follow_findings(member.replication(), traces.clone(), changed.clone());
         Ok(Running {
@@ -387,7 +392,7 @@ fn links(config: &NodeConfig, credentials: Credentials) -> Arc<Fabric> {
         let wan = Wan { own: config.region.clone(), one_way: config.one_way() };
         Arc::new(wan) as Arc<dyn Delay>
     });
-    Arc::new(Fabric::new(credentials, Arc::new(Tcp), wan, cluster_files::random()))
+    Arc::new(Fabric::new(credentials, Arc::new(Tcp), wan, entropy::random()))
 }
 
 /// Opens what the node must not forget, and the threats that it knows.
@@ -415,14 +420,4 @@ fn promises(config: &NodeConfig, error: store::Error) -> Error {
 pub fn reload(config: &NodeConfig, member: &Member) -> Result<(), Error> {
     member.rotate(credentials(config)?);
     Ok(())
-}
-
-/// An operator's way to ask the nodes of its configuration, and their addresses.
-///
-/// # Errors
-/// When the configuration or a certificate cannot be read.
-pub fn operator(config: &Path) -> Result<(Fabric, Vec<String>), cluster_files::Error> {
-    let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
-    let credentials = cluster_files::credentials(&tls)?;
-    Ok((Fabric::new(credentials, Arc::new(Tcp), None, random()), nodes))
 }

@@ -33,7 +33,7 @@ mod workloads;
 
 pub use self::learning::Steering;
 pub use access::{Made, Noted, find_pass, pass, set};
-pub use asking::{Answers, Cluster, Node};
+pub use asking::{Answers, Cluster, Node, operator};
 pub use bundles::{BundleStep, Rollouts};
 pub use documents::Documents;
 pub use error::Error;
@@ -45,7 +45,7 @@ pub use regions::{MovePlan, Moved, NodeInRegion, RegionStatus, RegionsStatus, Wo
 pub use sources::Judged;
 pub use status::MemberStatus;
 pub use survey::{Says, Seat, Survey};
-pub use threats::{ThreatList, ThreatView, changes, classification, level, status, voters};
+pub use threats::{ThreatList, changes};
 
 pub use ::regions::control_log::access::Kind;
 

@@ -4,7 +4,9 @@
 
 mod authority;
 
-use crate::host::cluster_files::{self, RENEWED, read, write};
+use crate::host::clock;
+use crate::host::cluster_files::{self, RENEWED};
+use crate::host::files::{self, read, write};
 use crate::membership::config::Tls;
 use ::cluster::fabric::authority::pair;
 use ::cluster::fabric::{Credentials, Error as LinkError, Fabric, Lane, accepted};
@@ -50,7 +52,9 @@ pub enum Error {
     Useless,
     /// A file.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Config(#[from] cluster_files::Error),
+    #[error(transparent)]
+    Files(#[from] files::Error),
 }
 
 /// What a node needs to renew its certificate.
@@ -70,7 +74,7 @@ impl Renewal {
     pub async fn renew(&self, fabric: &Fabric) -> Result<(), Error> {
         let (Some(address), Some(valid)) = (&self.tls.renew, fabric.valid()) else { return Ok(()) };
         let life = valid.end.duration_since(valid.start).unwrap_or_default();
-        if cluster_files::now() < valid.end - life / 3 {
+        if clock::now() < valid.end - life / 3 {
             return Ok(());
         }
         let pair = pair()?;
@@ -82,7 +86,7 @@ impl Renewal {
         };
         // Any member could answer there: what does not help is not taken.
         let authorities = read(&self.tls.authorities)?;
-        accepted(&authorities, &certificate, cluster_files::now())?;
+        accepted(&authorities, &certificate, clock::now())?;
         let new = Credentials::of_pem(&authorities, &certificate, &pair.key)?;
         if *new.identity() != fabric.identity() || new.valid().end <= valid.end {
             return Err(Error::Useless);

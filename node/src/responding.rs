@@ -38,7 +38,6 @@ use cluster::topology::ClusterView;
 use config::Config;
 use futures_util::FutureExt as _;
 use known::Known;
-use message::Ask;
 use regions::control_log::{ControlLog, Hash, STOPPED};
 use response::actions::Site;
 use response::safety::Entry;

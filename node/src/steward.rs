@@ -16,10 +16,7 @@ use cluster::BoxFuture;
 use cluster::fabric::{Caller, Fabric};
 use cluster::member::{Me, View};
 use cluster::rpc::{self, Error};
-use message::encode;
-use message::{
-    Act, ActorView, FailureView, HealthView, Mailbox, NodeActors, StewardRequest, StewardResponse,
-};
+use message::{encode, Act, ActorView, FailureView, Mailbox, NodeActors, StewardRequest, StewardResponse};
 use regions::roles::{Permission, Resource};
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, OnceLock, PoisonError};

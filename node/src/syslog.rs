@@ -8,9 +8,8 @@ mod framing;
 use crate::accounting::Reason;
 use crate::datapath::message::Durability;
 use crate::gateway::{Gateway, Position, Request};
-use crate::host::cluster_files;
 use crate::host::tcp::Door;
-use crate::host::web;
+use crate::host::{files, web};
 use crate::timezone::Timezone;
 use actors::service::{Service, state};
 use cluster::fabric::{BoxStream, Listener as _};
@@ -19,7 +18,8 @@ use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::io::{AsyncRead, AsyncReadExt as _};
 use tokio::sync::{Semaphore, mpsc};
@@ -76,7 +76,7 @@ impl Settings {
         }
     }
 
-    fn tls(&self) -> Result<Option<TlsAcceptor>, cluster_files::Error> {
+    fn tls(&self) -> Result<Option<TlsAcceptor>, files::Error> {
         let (Some(certificate), Some(key)) = (&self.certificate, &self.key) else {
             return Ok(None);
         };

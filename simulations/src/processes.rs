@@ -58,7 +58,9 @@ pub enum Error {
     },
     /// A file of the cluster.
     #[error(transparent)]
-    Files(#[from] ::node::host::cluster_files::Error),
+    Config(#[from] ::node::host::cluster_files::Error),
+    #[error(transparent)]
+    Files(#[from] node::host::files::Error),
     /// A certificate.
     #[error("a certificate cannot be made or read: {0}")]
     Certificate(String),

@@ -3,7 +3,9 @@
 use super::File;
 use crate::asking::say;
 use anyhow::{Context, Result, anyhow, bail};
-use node::host::cluster_files::{Error, credentials, node_config, now, read, renewed_credentials};
+use node::host::clock::now;
+use node::host::cluster_files::{Error, credentials, node_config, renewed_credentials};
+use node::host::files::{self, read};
 use node::membership::config::NodeConfig;
 use node::membership::{Identity, accepted};
 use serde_json::json;
@@ -56,7 +58,9 @@ fn certificate(config: &NodeConfig) -> Result<()> {
         return Ok(());
     }
     let shown = credentials(tls).map_err(|error| match error {
-        Error::Io { .. } => anyhow!("{error}: this user has to be able to read it"),
+        Error::File(files::Error::Io { .. }) => {
+            anyhow!("{error}: this user has to be able to read it")
+        }
         // It says itself what to do.
         Error::Ended { .. } => error.into(),
         _ => anyhow!("{error}: {issue}"),

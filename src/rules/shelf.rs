@@ -2,7 +2,7 @@
 
 use super::source;
 use anyhow::{Context, Result, bail};
-use node::host::cluster_files::write;
+use node::host::files::write;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

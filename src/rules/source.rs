@@ -4,6 +4,7 @@
 
 use crate::paths;
 use anyhow::{Context, Result, bail};
+use node::host::http;
 use rustls_native_certs::load_native_certs;
 use std::collections::BTreeMap;
 use std::io::{Cursor, Read};
@@ -95,23 +96,15 @@ fn archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, Strin
 
 /// Gets a file over https, with the roots that this machine trusts.
 fn fetch(address: &str) -> Result<Vec<u8>> {
-    let roots = load_native_certs();
-    if roots.certs.is_empty() {
+    let roots = http::roots();
+    if roots.is_empty() {
         bail!("this machine has no trusted authorities: install ca-certificates");
     }
-    let roots: Vec<Certificate<'static>> =
-        roots.certs.iter().map(|root| Certificate::from_der(root).to_owned()).collect();
-    let tls = TlsConfig::builder()
-        .provider(TlsProvider::Rustls)
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
-        .root_certs(RootCerts::Specific(Arc::new(roots)))
-        .build();
-    let agent = ureq::Agent::config_builder()
+    let agent = http::client(PATIENCE)
         .https_only(true)
         .max_redirects(REDIRECTS)
-        .timeout_global(Some(PATIENCE))
-        .user_agent("watchfire")
-        .tls_config(tls)
+        .http_status_as_error(true)
+        .tls_config(http::tls(roots))
         .build()
         .new_agent();
     let mut answer = agent.get(address).call()?;

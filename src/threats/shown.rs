@@ -1,7 +1,7 @@
 //! Threats as text.
 
+use node::findings::view::{classification, level, status, voters};
 use node::membership::{Record, Stamp};
-use node::operations::{classification, level, status, voters};
 use node::report::evidence::rule_name;
 use node::report::words::{cut, number, span, time, value, visible};
 use std::collections::BTreeSet;

@@ -2,8 +2,8 @@
 
 use super::{Planned, last_line, log_path};
 use anyhow::{Result, bail};
-use node::membership::{NodeStatus, operator};
-use node::operations::Cluster;
+use node::membership::NodeStatus;
+use node::operations::{Cluster, operator};
 use std::io::IsTerminal as _;
 use std::path::Path;
 use std::sync::Arc;

@@ -4,7 +4,7 @@
 //! value than in the previous run.
 
 use anyhow::{Context, Result};
-use node::host::cluster_files::write;
+use node::host::files::write;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use toml::de::DeTable;

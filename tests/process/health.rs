@@ -3,7 +3,8 @@
 use crate::cluster::{Up, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
 use crate::nodes::World;
-use node::host::cluster_files::{credentials, node_config, read, write_made};
+use node::host::cluster_files::{credentials, node_config, write_made};
+use node::host::files::read;
 use node::host::tcp::Tcp;
 use node::membership::{Identity, Links, accepted, authority};
 use node::renewal::Renewal;

@@ -4,10 +4,11 @@
 
 use crate::cluster::{Up, leader, ports, run, until};
 use crate::command::{signal, watchfire};
-use node::host::cluster_files::random;
+use node::host::entropy::random;
 use node::membership::{
-    Client, Command, ControlRequest, ControlResponse, Reply, Request, ask, ask_leader, operator,
+    Client, Command, ControlRequest, ControlResponse, Reply, Request, ask, ask_leader,
 };
+use node::operations::operator;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};

@@ -17,9 +17,11 @@
 
 mod etcd;
 
-use node::host::cluster_files::random;
-use node::membership::{Client, Command, ControlRequest, ControlResponse, Links, Reply, Request};
-use node::membership::{ask, ask_leader, operator};
+use node::host::entropy::random;
+use node::membership::{
+    Client, Command, ControlRequest, ControlResponse, Links, Reply, Request, ask, ask_leader,
+};
+use node::operations::operator;
 use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};

@@ -2,7 +2,7 @@
 
 use super::Shared;
 use super::problem::Problem;
-use crate::operations::{ThreatView, level};
+use crate::findings::view::{ThreatView, level};
 use crate::summary::incident_json;
 use axum::Json;
 use axum::extract::State;

@@ -174,7 +174,7 @@ struct Reading {
 
 impl Shared {
     /// Room for one more who follows what changes.
-    pub(super) fn room(&self) -> Result<OwnedSemaphorePermit, Problem> {
+    pub fn room(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.hub.room).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
             let detail = format!("{STREAMS} streams are open here: ask another node");

@@ -7,7 +7,7 @@
 use super::events::Wanted;
 use super::folding::{Change, Folding, Group, Kind};
 use super::limits::{FOLD, RING, RING_BYTES, SETTLED, STREAMS};
-use crate::operations::{ThreatView, classification, level, status};
+use crate::findings::view::{ThreatView, classification, level, status};
 use crate::report::words::time;
 use cluster::replication::Record;
 use serde::Serialize;

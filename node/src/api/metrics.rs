@@ -3,12 +3,12 @@
 
 use super::Shared;
 use super::problem::Problem;
-use crate::console::pace::judged;
+use crate::findings::view::level;
 use crate::host::audit::AuditFile;
 use crate::host::usage::{memory_mib, processor_time};
 use crate::monitor::Metrics;
-use crate::operations::{Findings, level};
-use crate::steward::message::{ActorView, HealthView};
+use crate::operations::Findings;
+use crate::steward::message::{ActorView, HealthView, judged};
 use axum::extract::State;
 use axum::http::HeaderName;
 use axum::http::header::CONTENT_TYPE;
@@ -21,98 +21,94 @@ use threat::{DetectorKind, Severity, Timestamp};
 /// The text of metrics as Prometheus reads it.
 const TEXT: &str = "text/plain; version=0.0.4";
 
-impl Metrics {
-    fn node(&mut self, status: &NodeStatus, (serving, durable): (bool, bool)) {
-        let version =
-            [("version", crate::VERSION), ("node", &*status.name), ("region", &*status.region)];
-        self.add(("info", "gauge", "What runs here."), [(&version[..], 1.0)]);
-        let light = f64::from;
-        self.one(("serving", "gauge", "Whether the node answers."), light(u8::from(serving)));
-        let help = "Whether a majority keeps what the node is told.";
-        self.one(("durable", "gauge", help), light(u8::from(durable)));
-        let leads = status.leader == Some(status.id);
-        self.one(("raft_is_leader", "gauge", "Whether the node leads."), light(u8::from(leads)));
-        let help = "The latest term of the control log.";
-        self.one(("raft_term", "gauge", help), status.term as f64);
-        let help = "The last applied entry of the control log.";
-        self.one(("raft_applied_index", "gauge", help), status.applied as f64);
-        let help = "The last entry of the control log that the node has.";
-        self.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
-        let help = "Connections that were refused, of strangers and of members.";
-        let refused = status.connections.refused as f64;
-        self.one(("connections_refused_total", "counter", help), refused);
-        let threats = &status.threats;
-        self.one(("threats", "gauge", "Threats that the node knows."), threats.records as f64);
-        let help = "Threats for which there was no room.";
-        self.one(("threats_turned_away_total", "counter", help), threats.turned_away as f64);
-        let help = "Closed findings that were removed after their retention period.";
-        self.one(("findings_expired_total", "counter", help), threats.collected as f64);
-        let help = "Changes of threats that other nodes lack.";
-        self.one(("threats_untold", "gauge", help), threats.untold as f64);
-        let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
-        let peers: Vec<_> =
-            threats.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
-        let equal = peers.iter().map(|(label, peer)| (&label[..], light(u8::from(peer.equal))));
-        self.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
-    }
+fn write_node(out: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
+    let version =
+        [("version", crate::VERSION), ("node", &*status.name), ("region", &*status.region)];
+    out.add(("info", "gauge", "What runs here."), [(&version[..], 1.0)]);
+    let light = f64::from;
+    out.one(("serving", "gauge", "Whether the node answers."), light(u8::from(serving)));
+    let help = "Whether a majority keeps what the node is told.";
+    out.one(("durable", "gauge", help), light(u8::from(durable)));
+    let leads = status.leader == Some(status.id);
+    out.one(("raft_is_leader", "gauge", "Whether the node leads."), light(u8::from(leads)));
+    let help = "The latest term of the control log.";
+    out.one(("raft_term", "gauge", help), status.term as f64);
+    let help = "The last applied entry of the control log.";
+    out.one(("raft_applied_index", "gauge", help), status.applied as f64);
+    let help = "The last entry of the control log that the node has.";
+    out.one(("raft_last_log_index", "gauge", help), status.last_log as f64);
+    let help = "Connections that were refused, of strangers and of members.";
+    let refused = status.connections.refused as f64;
+    out.one(("connections_refused_total", "counter", help), refused);
+    let threats = &status.threats;
+    out.one(("threats", "gauge", "Threats that the node knows."), threats.records as f64);
+    let help = "Threats for which there was no room.";
+    out.one(("threats_turned_away_total", "counter", help), threats.turned_away as f64);
+    let help = "Closed findings that were removed after their retention period.";
+    out.one(("findings_expired_total", "counter", help), threats.collected as f64);
+    let help = "Changes of threats that other nodes lack.";
+    out.one(("threats_untold", "gauge", help), threats.untold as f64);
+    let name = |id: &u64| status.members.get(id).map_or("?", |member| &*member.name);
+    let peers: Vec<_> =
+        threats.peers.iter().map(|(id, peer)| ([("peer", name(id))], peer)).collect();
+    let equal = peers.iter().map(|(label, peer)| (&label[..], light(u8::from(peer.equal))));
+    out.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
+}
 
-    /// Open threats, which are the same on all nodes.
-    fn open(&mut self, open: &[(String, u64)]) {
-        let labels: Vec<_> =
-            open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
-        let open = labels.iter().map(|(label, count)| (&label[..], *count as f64));
-        let help = "Threats that are not closed; all nodes count the same.";
-        self.add(("threats_open", "gauge", help), open);
-    }
+/// Open threats, which are the same on all nodes.
+fn write_open(out: &mut Metrics, open: &[(String, u64)]) {
+    let labels: Vec<_> =
+        open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
+    let open = labels.iter().map(|(label, count)| (&label[..], *count as f64));
+    let help = "Threats that are not closed; all nodes count the same.";
+    out.add(("threats_open", "gauge", help), open);
+}
 
-    /// What will hurt the node.
-    fn health(&mut self, health: &HealthView, now: Timestamp) {
-        let help = "What will hurt the node before long: `watchfire cluster status` says what.";
-        self.one(("warnings", "gauge", help), health.warnings.len() as f64);
-        if let Some(left) = health.certificate_secs {
-            let help = "When the node's certificate ends.";
-            let end = now.secs() as f64 + left as f64;
-            self.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
-        }
+/// What will hurt the node.
+fn write_health(out: &mut Metrics, health: &HealthView, now: Timestamp) {
+    let help = "What will hurt the node before long: `watchfire cluster status` says what.";
+    out.one(("warnings", "gauge", help), health.warnings.len() as f64);
+    if let Some(left) = health.certificate_secs {
+        let help = "When the node's certificate ends.";
+        let end = now.secs() as f64 + left as f64;
+        out.one(("certificate_expiry_timestamp_seconds", "gauge", help), end);
     }
+}
 
-    /// Detectors that shards go on without.
-    fn detectors(&mut self, actors: &[ActorView]) {
-        let ensembles = actors.iter().filter(|actor| actor.path.ends_with("/ensemble"));
-        let states: Vec<Value> = ensembles
-            .filter_map(|actor| serde_json::from_str(actor.state.as_deref()?).ok())
-            .collect();
-        // A breaker is there once its detector was asked.
-        let is_out = |state: &&Value, detector: &str| {
-            state["breakers"][detector]["state"].as_str().is_some_and(|state| state != "closed")
-        };
-        let out = DetectorKind::ALL.map(|kind| {
-            let out = states.iter().filter(|state| is_out(state, kind.name())).count();
-            ([("detector", kind.name())], out as f64)
-        });
-        let out = out.iter().map(|(label, out)| (&label[..], *out));
-        let help = "Shards that go on without a detector, since it failed or was slow.";
-        self.add(("detector_shards_out", "gauge", help), out);
-    }
+/// Detectors that shards go on without.
+fn write_detectors(out: &mut Metrics, actors: &[ActorView]) {
+    let ensembles = actors.iter().filter(|actor| actor.path.ends_with("/ensemble"));
+    let states: Vec<Value> =
+        ensembles.filter_map(|actor| serde_json::from_str(actor.state.as_deref()?).ok()).collect();
+    // A breaker is there once its detector was asked.
+    let is_out = |state: &&Value, detector: &str| {
+        state["breakers"][detector]["state"].as_str().is_some_and(|state| state != "closed")
+    };
+    let shards = DetectorKind::ALL.map(|kind| {
+        let out = states.iter().filter(|state| is_out(state, kind.name())).count();
+        ([("detector", kind.name())], out as f64)
+    });
+    let shards = shards.iter().map(|(label, out)| (&label[..], *out));
+    let help = "Shards that go on without a detector, since it failed or was slow.";
+    out.add(("detector_shards_out", "gauge", help), shards);
+}
 
-    fn actors(&mut self, actors: &[ActorView]) {
-        let labels: Vec<_> =
-            actors.iter().map(|actor| ([("actor", &*actor.path)], actor)).collect();
-        let all = |value: fn(&ActorView) -> Option<f64>| {
-            labels.iter().filter_map(move |(label, actor)| Some((&label[..], value(actor)?)))
-        };
-        let up = all(|actor| Some(f64::from(u8::from(actor.status.name() == "up"))));
-        self.add(("actor_up", "gauge", "Whether an actor is up."), up);
-        let restarts = all(|actor| Some(actor.restarts as f64));
-        self.add(("actor_restarts_total", "counter", "Times it was started again."), restarts);
-        let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
-        self.add(("actor_mailbox_messages", "gauge", "Messages that wait for it."), waiting);
-        let handled = all(|actor| Some(actor.mailbox?.handled as f64));
-        self.add(("actor_messages_total", "counter", "Messages that it handled."), handled);
-        let help = "Seconds that a message took of late, on average.";
-        let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
-        self.add(("actor_handling_seconds", "gauge", help), time);
-    }
+fn write_actors(out: &mut Metrics, actors: &[ActorView]) {
+    let labels: Vec<_> = actors.iter().map(|actor| ([("actor", &*actor.path)], actor)).collect();
+    let all = |value: fn(&ActorView) -> Option<f64>| {
+        labels.iter().filter_map(move |(label, actor)| Some((&label[..], value(actor)?)))
+    };
+    let up = all(|actor| Some(f64::from(u8::from(actor.status.name() == "up"))));
+    out.add(("actor_up", "gauge", "Whether an actor is up."), up);
+    let restarts = all(|actor| Some(actor.restarts as f64));
+    out.add(("actor_restarts_total", "counter", "Times it was started again."), restarts);
+    let waiting = all(|actor| Some(actor.mailbox?.depth as f64));
+    out.add(("actor_mailbox_messages", "gauge", "Messages that wait for it."), waiting);
+    let handled = all(|actor| Some(actor.mailbox?.handled as f64));
+    out.add(("actor_messages_total", "counter", "Messages that it handled."), handled);
+    let help = "Seconds that a message took of late, on average.";
+    let time = all(|actor| Some(actor.mailbox?.handling_ms / 1_000.0));
+    out.add(("actor_handling_seconds", "gauge", help), time);
 }
 
 impl Shared {
@@ -148,8 +144,8 @@ pub async fn read_metrics(
     if let (Some(status), Findings::Cluster(cluster, here)) =
         (api.agreement.status(), &api.findings)
     {
-        text.node(&status, api.agreement.lights());
-        text.open(&api.open_threats().await?);
+        write_node(&mut text, &status, api.agreement.lights());
+        write_open(&mut text, &api.open_threats().await?);
         let (owned, ownerless) = api.agreement.read(|log| {
             let count = |owner| log.workloads().all().values().filter(|w| w.owner == owner).count();
             (count(Some(status.id)), count(None))
@@ -157,7 +153,7 @@ pub async fn read_metrics(
         text.one(("workloads_owned", "gauge", "Workloads of this node."), owned as f64);
         text.one(("workloads_ownerless", "gauge", "Workloads of no node."), ownerless as f64);
         if let Ok(health) = here.health().await {
-            text.health(&health, api.clock.wall());
+            write_health(&mut text, &health, api.clock.wall());
         }
         let own = cluster.actors(Some(&status.name), true).await?;
         for node in own {
@@ -167,8 +163,8 @@ pub async fn read_metrics(
                 text.one(("attacks_total", "counter", help), attacks as f64);
             }
             let actors = node.actors.as_deref().unwrap_or_default();
-            text.actors(actors);
-            text.detectors(actors);
+            write_actors(&mut text, actors);
+            write_detectors(&mut text, actors);
         }
     }
     if let Some(silent) = api.agreement.staleness() {

@@ -3,17 +3,16 @@
 //! All that a try needs follows from one secret in a cookie of the browser that began it. So any
 //! node can end what another began, and nobody ends what they did not begin.
 
-use super::Shared;
 use super::guard::shown;
 use super::issuer::{About, Issuer};
 use super::limits::{OPENID_SECS, TRY_SECS};
 use super::problem::Problem;
 use super::sessions::cookie;
 use super::settings::OpenId;
-use super::tokens;
-use crate::host::cluster_files::read;
+use super::{Shared, tokens};
+use crate::host::entropy::secret;
+use crate::host::files::read;
 use crate::host::issuer::{Error, get, post};
-use crate::host::web::secret;
 use crate::operations::{Made, pass};
 use actors::ports::Threads;
 use axum::extract::State;

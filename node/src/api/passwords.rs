@@ -1,7 +1,7 @@
 //! Passwords, by Argon2id with its usual cost. Only hashes are kept.
 
 use super::problem::Problem;
-use crate::host::web::random;
+use crate::host::entropy::random_bytes;
 use actors::ports::Threads;
 use argon2::Argon2;
 use argon2::password_hash::{PasswordHasher as _, PasswordVerifier as _};
@@ -45,7 +45,7 @@ impl Passwords {
             return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
         }
         let hash = self.look(move || {
-            let salt = random();
+            let salt = random_bytes();
             let hash = Argon2::default().hash_password_with_salt(password.as_bytes(), &salt[..16]);
             hash.map(|hash| Text::from(hash.to_string())).map_err(|error| error.to_string())
         });

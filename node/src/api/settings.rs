@@ -1,6 +1,6 @@
 //! Where the API listens, how it is secured, and whose word counts about who somebody is.
 
-use crate::host::issuer::is_safe;
+use crate::host::http::is_safe;
 use crate::timezone::Timezone;
 use regions::roles::Role;
 use serde::{Deserialize, Serialize};

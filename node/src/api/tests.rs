@@ -354,7 +354,7 @@ async fn counts_are_told_by_day_with_where_they_go() {
 #[test]
 fn the_description_of_the_api_names_only_what_it_has() {
     let (_, described) = described(true, true).split_for_parts();
-    let all = docs::describe(&described).unwrap();
+    let all = openapi::describe(&described).unwrap();
     let text = all.to_string();
     let named = text.split("#/components/schemas/").skip(1).map(|rest| rest.split('"').next());
     for name in named.flatten() {

@@ -3,7 +3,7 @@
 use super::inspect::inspect;
 use super::look::{encoded, failed, fresh, icon, whole};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::report::words::{list, number, plural, visible};
 use crate::steward::message::{ActorView, NodeActors};
 use flow::tree::Status;
@@ -112,7 +112,7 @@ pub fn problem(actor: &ActorView) -> Option<Problem> {
 }
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     sheet(ask, &api.actors().await, api.now())
 }
 
@@ -471,7 +471,14 @@ mod tests {
         };
         let nodes: Vec<NodeActors> = (0..200).map(node).collect();
         let query = BTreeMap::new();
-        let ask = Ask { page: super::super::Page::Actors, query, role: Role::Viewer, who: None };
+        let ask = Ask {
+            page: "/actors",
+            section: "/actors",
+            finding: None,
+            query,
+            role: Role::Viewer,
+            who: None,
+        };
         let few = Heard { value: Some(nodes[..20].to_vec().into()), ..Heard::default() };
         let heard = Heard { value: Some(nodes.into()), ..Heard::default() };
         let timed = |heard: &Heard| {

@@ -2,7 +2,7 @@
 
 use super::look::{empty, encoded, icon, when};
 use super::{Ask, Part, Sheet, changes};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::host::audit::{Line, check};
 use crate::report::words::{number, plural, visible};
 use maud::html;
@@ -12,7 +12,7 @@ use regions::control_log::audit::{Entry, Link};
 const ROWS: usize = 100;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let now = api.wall();
     // The log keeps the latest; all are in the files of nodes.
     let read = api.agreement.read(|log| {

@@ -4,7 +4,7 @@
 //! While somebody looks, the console has all findings, and hears of each change. How often they are
 //! sorted anew follows from how long that takes, so that many findings cost no more than few.
 
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::{Error, MOST, assignee, incidents, label_of};
 use cluster::replication::{Rank, Record};
 use regions::threats::Status;
@@ -183,13 +183,13 @@ impl Board {
     }
 }
 
-impl Shared {
+impl Console {
     /// All findings, sorted.
     ///
     /// # Errors
     /// Why they cannot be read.
     pub(super) async fn sorted(&self) -> Result<Arc<Sorted>, Error> {
-        let board = &self.console.board;
+        let board = &self.board;
         let mut last = board.last.lock().await;
         let now = self.now();
         lock(&board.held).looked = now;

@@ -3,7 +3,7 @@
 use super::deeds::{Deed, Planned};
 use super::look::{bar, empty, icon, when};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::experiments::{Far, Known, MINUTES, Report, Run, SEEDS, Wanted, World};
 use crate::host::experiments::Experiments;
 use crate::report::words::{number, plural, visible};
@@ -16,7 +16,7 @@ use threat::Timestamp;
 type Busy = Option<(u32, Option<u64>)>;
 
 /// The page.
-pub fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let Some(all) = api.experiments() else {
         let head = html! { div.head #head { h1 { "No experiments here" } } }.into();
         return Sheet { title: "Chaos".into(), class: "", head, left: vec![], right: vec![] };

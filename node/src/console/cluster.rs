@@ -5,7 +5,7 @@ use super::map::{MOST, Place, map};
 use super::pace::Rate;
 use super::sources::Heard;
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::{Error, MovePlan, RegionStatus, Seat, Survey};
 use crate::report::words::{list, number, plural, visible};
 use maud::{Markup, html};
@@ -19,7 +19,7 @@ use std::time::Duration;
 const SILENT_MS: u64 = 3_000;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (survey, actors) = tokio::join!(api.survey(), api.actors());
     let now = api.now();
     let Some(seen) = &survey.value else {
@@ -28,7 +28,7 @@ pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
         let head = html! { div.head #head { h1 { "The cluster does not answer" } } }.into();
         return Sheet { title: "Cluster".into(), class: "cluster", head, left, right: Vec::new() };
     };
-    let rates = api.console.pace.rates(&actors);
+    let rates = api.pace.rates(&actors);
     let (region, order) = wanted(ask, seen);
     let plan = match (api.findings().cluster(), order) {
         (Some(cluster), Some(order)) => Some(cluster.plan_order(&region, Some(order)).await),

@@ -5,9 +5,11 @@ use super::exceptions::rules;
 use super::frame::problem;
 use super::look::encoded;
 use super::sign_in::{self, within};
-use crate::api::{PROBLEM, Shared};
-use crate::host::web;
-use crate::operations::{EXPECTED, assignee, label_of, status};
+use crate::api::PROBLEM;
+use crate::console::Console;
+use crate::findings::view::status;
+use crate::host::entropy;
+use crate::operations::{EXPECTED, assignee, label_of};
 use crate::report::words::plural;
 use axum::Router;
 use axum::body::{Body, Bytes, to_bytes};
@@ -59,7 +61,7 @@ pub struct Done(Mutex<VecDeque<Told>>);
 
 impl Done {
     fn keep(&self, who: &Text, words: String, back: Vec<Deed>) -> String {
-        let token = web::secret()[..16].to_owned();
+        let token = entropy::secret()[..16].to_owned();
         let mut all = lock(&self.0);
         if all.len() == KEPT {
             all.pop_front();
@@ -81,7 +83,7 @@ impl Done {
 
 /// Does what a form asks for, and leads back to where it was sent from.
 pub async fn act(
-    api: &Shared,
+    api: &Console,
     routes: &Routes,
     deed: &str,
     headers: &HeaderMap,
@@ -103,7 +105,7 @@ pub async fn act(
     let planned = match deed {
         "sign-out" => return sign_out(routes, headers).await,
         "password" => password(field("password"), field("again"), field("current")),
-        "undo" => match api.console.done.find(&caller.name, token) {
+        "undo" => match api.done.find(&caller.name, token) {
             Some(told) => Ok((told.back, "Taken back".to_owned(), Vec::new())),
             None => Err("this can no longer be taken back here".to_owned()),
         },
@@ -134,7 +136,7 @@ pub async fn act(
             _ => return failed(answer).await,
         }
     }
-    let token = api.console.done.keep(&caller.name, words, back);
+    let token = api.done.keep(&caller.name, words, back);
     let sign = if to.contains('?') { '&' } else { '?' };
     Redirect::to(&format!("{to}{sign}done={token}")).into_response()
 }
@@ -184,7 +186,7 @@ async fn failed(answer: Response) -> Response {
 }
 
 async fn sign_in(
-    api: &Shared,
+    api: &Console,
     routes: &Routes,
     headers: &HeaderMap,
     form: &Form,
@@ -393,7 +395,7 @@ fn before(record: &Record, in_cluster: bool) -> Value {
 }
 
 /// Changes findings: `row` names one of the list, `finding` one alone.
-async fn triage(api: &Shared, caller: &Caller, form: &Form) -> Planned {
+async fn triage(api: &Console, caller: &Caller, form: &Form) -> Planned {
     let sorted = api.sorted().await.map_err(|error| error.to_string())?;
     let all = |name: &'static str| form.iter().filter(move |(n, _)| n == name).map(|(_, v)| v);
     let mut records: BTreeMap<String, &Record> = BTreeMap::new();
@@ -445,7 +447,7 @@ async fn triage(api: &Shared, caller: &Caller, form: &Form) -> Planned {
 
 /// What hides findings like these. Those of several hours share one exception.
 fn exceptions<'a>(
-    api: &Shared,
+    api: &Console,
     records: impl Iterator<Item = &'a Record>,
 ) -> Result<Vec<Deed>, String> {
     let mut all = BTreeMap::new();

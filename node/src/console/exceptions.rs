@@ -3,7 +3,7 @@
 
 use super::look::{empty, failed, when};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::{Error, Excepted};
 use crate::report::words::{number, plural, visible};
 use cluster::replication::Record;
@@ -24,7 +24,7 @@ const DAYS: [(u16, &str); 5] =
 const USUAL: u16 = 30;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let now = api.wall();
     let listed = api.findings().exceptions().await;
     let sorted = api.sorted().await.unwrap_or_default();

@@ -3,13 +3,12 @@
 use super::look::{clock, empty, failed, fresh_enough};
 use super::plot::{self, Frame};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::forecasting::{Made, notes};
 use crate::report::forecasts::short;
 use crate::report::words::{list, visible};
-use forecast::Measure;
 use forecast::windows::Rule;
-use forecast::{Outlook, Settings};
+use forecast::{Measure, Outlook, Settings};
 use maud::{Markup, html};
 use threat::Timestamp;
 
@@ -30,7 +29,7 @@ struct One<'a> {
 }
 
 /// The page.
-pub async fn page(api: &Shared, _: &Ask) -> Sheet {
+pub async fn page(api: &Console, _: &Ask) -> Sheet {
     let (heard, now, wall) = (api.outlooks().await, api.now(), api.wall());
     let hours = Settings::default().horizon;
     let outlooks = heard.value.as_ref().map_or(&[][..], |heard| &heard.outlooks[..]);

@@ -2,8 +2,8 @@
 
 use super::look::icon;
 use super::others::others;
-use super::{Ask, Page, Part, Sheet};
-use crate::api::Shared;
+use super::{Ask, Part, Sheet};
+use crate::console::Console;
 use axum::body::to_bytes;
 use axum::extract::Request;
 use axum::http::header::{
@@ -49,29 +49,10 @@ const PLACES: &[Place] = &[
 ];
 
 /// The pages that there are.
-pub fn places(api: &Shared) -> impl Iterator<Item = &'static Place> + Clone {
+pub fn places(api: &Console) -> impl Iterator<Item = &'static Place> + Clone {
     let (in_cluster, simulates) = (api.findings().cluster().is_some(), api.experiments().is_some());
     let there = PLACES.iter().filter(move |place| in_cluster || place.alone);
     there.filter(move |place| simulates || place.path != "/chaos")
-}
-
-impl Page {
-    /// The path of its place in the bar.
-    const fn place(&self) -> &'static str {
-        match self {
-            Self::Overview | Self::Summary => "/",
-            Self::Threats | Self::Threat(_) | Self::Exceptions | Self::Notify => "/threats",
-            Self::Actors => "/actors",
-            Self::Cluster => "/cluster",
-            Self::Models => "/models",
-            Self::Playbooks | Self::Responses => "/responses",
-            Self::Forecast => "/forecast",
-            Self::Chaos => "/chaos",
-            Self::Audit => "/audit",
-            Self::Search => "/search",
-            Self::Me => "/me",
-        }
-    }
 }
 
 pub(super) fn mark() -> Markup {
@@ -158,7 +139,7 @@ pub async fn lead(uri: Uri, request: Request, next: Next) -> Response {
 
 /// A page with the bar.
 pub(super) fn page(
-    api: &Shared,
+    api: &Console,
     ask: &Ask,
     caller: &Caller,
     headers: &HeaderMap,
@@ -186,7 +167,7 @@ pub(super) fn page(
                     a.brand href="/" aria-label="Watchfire" { (mark()) span { "Watchfire" } }
                     nav.nav #nav aria-label="Pages" {
                         @for place in places.clone() {
-                            @let current = (ask.page.place() == place.path).then_some("page");
+                            @let current = (ask.section == place.path).then_some("page");
                             a href=(place.path) aria-current=[current] data-go=(place.key) {
                                 (icon(place.icon, "")) (place.name)
                             }
@@ -228,10 +209,10 @@ fn main(sheet: &Sheet) -> Markup {
 }
 
 /// What was just done, with a way back.
-fn told(api: &Shared, caller: &Caller, uri: &Uri) -> Markup {
+fn told(api: &Console, caller: &Caller, uri: &Uri) -> Markup {
     let address = uri.path_and_query().map_or("/", |all| all.as_str());
     let (back, token) = address.split_once("done=").unwrap_or((address, ""));
-    let done = api.console.done.words(&caller.name, token);
+    let done = api.done.words(&caller.name, token);
     html! {
         div.toast #told role="status" hidden[done.is_none()] {
             @if let Some((words, can_go_back)) = done {

@@ -4,9 +4,8 @@ use super::board::Sorted;
 use super::look::{badge, clock, encoded, failed, icon, sev, when};
 use super::overview::link;
 use super::threats::{deeds, not_allowed, word};
-use super::{Ask, Part, Sheet};
-use super::{reasons, responses};
-use crate::api::Shared;
+use super::{Ask, Part, Sheet, reasons, responses};
+use crate::console::Console;
 use crate::explanation::{Depth, Explained};
 use crate::operations::{Error, USUAL_DAYS, assignee, grouped};
 use crate::report::evidence::rule_name;
@@ -48,11 +47,11 @@ type Why = Result<Arc<Vec<Explained>>, String>;
 #[derive(Default)]
 pub struct Reasons(Mutex<BTreeMap<ThreatId, (Duration, u64, Why)>>);
 
-impl Shared {
+impl Console {
     /// Why a finding was reported.
     async fn why(&self, record: &Record) -> Why {
         let (now, verdicts) = (self.now(), record.verdicts());
-        if let Some((at, known, why)) = lock(&self.console.reasons.0).get(&record.id)
+        if let Some((at, known, why)) = lock(&self.reasons.0).get(&record.id)
             && (*known == verdicts && why.is_ok() || now.saturating_sub(*at) < ANEW)
         {
             return why.clone();
@@ -67,7 +66,7 @@ impl Shared {
             Ok((all, _)) => Ok(Arc::new(all)),
             Err(error) => Err(error.to_string()),
         };
-        let mut all = lock(&self.console.reasons.0);
+        let mut all = lock(&self.reasons.0);
         if all.len() >= KEPT {
             let oldest = all.iter().min_by_key(|(_, (at, ..))| *at).map(|(id, _)| *id);
             oldest.and_then(|id| all.remove(&id));
@@ -88,7 +87,8 @@ fn incident_of(sorted: &Sorted, record: &Record) -> Option<Incident> {
 }
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask, id: ThreatId) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
+    let id = ask.finding.unwrap_or(ThreatId(0));
     let (sorted, now) = (api.sorted().await, api.wall());
     let found = sorted.as_ref().ok().and_then(|sorted| {
         let record = sorted.record(id)?;

@@ -2,7 +2,7 @@
 
 use super::look::failed;
 use super::{Ask, Part};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::retraining::agreed::Mode;
 use crate::retraining::message::Status;
 use crate::retraining::words;
@@ -10,7 +10,7 @@ use maud::{Markup, html};
 use regions::roles::Resource;
 
 /// The panels; none outside of a cluster.
-pub async fn parts(api: &Shared, ask: &Ask) -> Vec<Part> {
+pub async fn parts(api: &Console, ask: &Ask) -> Vec<Part> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
     let (status, seen, new) =
         tokio::join!(cluster.learning(), cluster.insights(), cluster.new_devices());

@@ -1,8 +1,8 @@
 //! What changes on pages, as it changes: one stream for each tab, one rendering for all who look at
 //! the same.
 
-use super::{Ask, Page, Part, Sheet, overview};
-use crate::api::Shared;
+use super::{Ask, Part, Sheet, overview, pages};
+use crate::console::Console;
 use axum::Extension;
 use axum::extract::{Query, State};
 use axum::http::header::HeaderMap;
@@ -41,7 +41,7 @@ pub struct Live(Mutex<BTreeMap<Ask, Weak<Scene>>>);
 
 impl Live {
     /// The page that is asked for; the first who does has it rendered from then on.
-    fn join(&self, api: &Arc<Shared>, ask: Ask) -> Arc<Scene> {
+    fn join(&self, api: &Arc<Console>, ask: Ask) -> Arc<Scene> {
         let mut all = lock(&self.0);
         if let Some(scene) = all.get(&ask).and_then(Weak::upgrade) {
             return scene;
@@ -62,13 +62,13 @@ fn parts(lights: Part, sheet: Sheet) -> Parts {
 }
 
 /// Renders a page for as long as somebody looks at it.
-async fn play(api: Weak<Shared>, scene: Weak<Scene>, ask: Ask) {
-    let Some(mut changes) = api.upgrade().map(|api| api.console.board.follow()) else { return };
+async fn play(api: Weak<Console>, scene: Weak<Scene>, ask: Ask) {
+    let Some(mut changes) = api.upgrade().map(|api| api.board.follow()) else { return };
     loop {
         {
             let (Some(api), Some(scene)) = (api.upgrade(), scene.upgrade()) else { return };
             changes.mark_unchanged();
-            let (lights, sheet) = tokio::join!(overview::lights(&api), api.sheet(&ask));
+            let (lights, sheet) = tokio::join!(overview::lights(&api), pages::render(&api, &ask));
             let new = parts(lights, sheet);
             scene.0.send_if_modified(|parts| {
                 let differs = *parts != new;
@@ -90,7 +90,7 @@ pub struct Shows {
 
 /// A tab that looks at a page.
 struct Tab {
-    api: Arc<Shared>,
+    api: Arc<Console>,
     /// It is rendered as long as somebody holds it.
     _scene: Arc<Scene>,
     news: watch::Receiver<Parts>,
@@ -101,7 +101,7 @@ struct Tab {
 
 /// Follows a page: `patch` has the parts that are new.
 pub async fn follow(
-    State(api): State<Arc<Shared>>,
+    State(api): State<Arc<Console>>,
     Extension(caller): Extension<Caller>,
     Query(Shows { page }): Query<Shows>,
     headers: HeaderMap,
@@ -109,13 +109,13 @@ pub async fn follow(
     let ask = page.parse::<Uri>().ok().and_then(|uri| Ask::of(&uri, &caller));
     let Some(mut ask) = ask else { return StatusCode::BAD_REQUEST.into_response() };
     // What is chosen in a list is shown once: the list is the same for all.
-    if ask.page == Page::Threats {
+    if ask.page == "/threats" {
         ask.query.remove("on");
     }
-    let Ok(room) = Arc::clone(&api.hub.room).try_acquire_owned() else {
+    let Ok(room) = api.room() else {
         return StatusCode::SERVICE_UNAVAILABLE.into_response();
     };
-    let scene = api.console.live.join(&api, ask);
+    let scene = api.live.join(&api, ask);
     let news = scene.0.subscribe();
     let tab = Tab { api, _scene: scene, news, sent: Parts::default(), who: headers, _room: room };
     Sse::new(stream::unfold(tab, step)).into_response()

@@ -2,11 +2,12 @@
 
 use super::{Ask, Part, Sheet};
 use crate::api::is_marked;
+use crate::console::Console;
 use maud::html;
 use regions::roles::Resource;
 
 /// The page.
-pub fn page(ask: &Ask) -> Sheet {
+pub async fn page(_: &Console, ask: &Ask) -> Sheet {
     let name = ask.who.clone().unwrap_or_default();
     let writes: Vec<String> =
         ask.role.writes().iter().map(|resource| word(*resource).to_owned()).collect();

@@ -4,7 +4,7 @@
 use super::cluster::reason;
 use super::look::{bar, empty, failed, fresh};
 use super::{Ask, Part, Sheet, learning};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::{BundleStep, Rollouts};
 use crate::report::words::{cut, number, plural, visible};
 use crate::rollout::message::{BundleView, Standing};
@@ -26,7 +26,7 @@ const STAGES: [(&str, &str); 4] = [
 type Heard = super::sources::Heard<Rollouts>;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (heard, now) = (api.rollouts().await, api.now());
     let Some(all) = &heard.value else {
         let left = vec![

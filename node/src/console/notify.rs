@@ -2,8 +2,9 @@
 
 use super::look::{empty, failed, icon};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
-use crate::operations::{Error, level};
+use crate::console::Console;
+use crate::findings::view::level;
+use crate::operations::Error;
 use crate::report::words::{plural, visible};
 use crate::sinks::message::{Noted, Outcome, View};
 use maud::{Markup, html};
@@ -21,7 +22,7 @@ const KINDS: [(&str, &str); 3] =
 type Missing = BTreeMap<String, String>;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (targets, messages) = match api.findings().cluster() {
         Some(cluster) => tokio::join!(cluster.targets(), cluster.messages()),
         None => (Ok((Vec::new(), Missing::new())), Ok((Vec::new(), Missing::new()))),

@@ -1,13 +1,14 @@
 //! Where the consoles of the other nodes are, for when this one is gone.
 
-use crate::api::{Settings, Shared};
+use crate::api::Settings;
+use crate::console::Console;
 use axum::http::header::{HOST, HeaderMap};
 
 /// The other nodes and the origins of their pages, as who looks at this page would reach them.
 ///
 /// Nodes that answer their own machine alone have their pages on ports that follow from those where
 /// they listen; others are taken to have them on the same port as this one.
-pub fn others(api: &Shared, headers: &HeaderMap) -> Vec<(String, String)> {
+pub fn others(api: &Console, headers: &HeaderMap) -> Vec<(String, String)> {
     let Some(here) = headers.get(HOST).and_then(|host| host.to_str().ok()) else {
         return Vec::new();
     };

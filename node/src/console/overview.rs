@@ -8,13 +8,12 @@ use super::plot::{self, Frame};
 use super::sources::Heard;
 use super::threats::{pages, word};
 use super::{Ask, Part, Sheet, changes};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::forecasting::Heard as Forecasts;
 use crate::operations::{Error, RegionsStatus, Survey, assignee, label_of};
 use crate::report::words::{number, plural, visible};
 use crate::steward::message::NodeActors;
-use forecast::Measure;
-use forecast::Outlook;
+use forecast::{Measure, Outlook};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -34,16 +33,16 @@ const CHANGES: usize = 6;
 const HOURS: Frame = Frame { past: 24, next: 8, height: 110.0 };
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (sorted, survey, actors, health, outlooks) =
         tokio::join!(api.sorted(), api.survey(), api.actors(), api.health(), api.outlooks());
     let (now, wall) = (api.now(), api.wall());
-    let rates = api.console.pace.rates(&actors);
+    let rates = api.pace.rates(&actors);
     let in_cluster = api.findings().cluster().is_some();
     let needs = needs(&sorted, &survey, &actors, &health, wall, !in_cluster);
     let right = match in_cluster {
         true => vec![
-            events(&rates, &api.console.pace.recent(now), &actors, &outlooks, (now, wall)),
+            events(&rates, &api.pace.recent(now), &actors, &outlooks, (now, wall)),
             regions(&survey, &rates, now),
             recent(api, wall),
         ],
@@ -133,7 +132,7 @@ fn health_lights(regions: &RegionsStatus) -> Markup {
 }
 
 /// The two lights in the bar on top.
-pub async fn lights(api: &Shared) -> Part {
+pub async fn lights(api: &Console) -> Part {
     let survey = api.survey().await;
     let (serving, durable) = match &survey.value {
         Some(survey) => {
@@ -369,7 +368,7 @@ fn regions(survey: &Heard<Survey>, rates: &BTreeMap<String, Rate>, now: Duration
 }
 
 /// What people changed last.
-fn recent(api: &Shared, now: Timestamp) -> Part {
+fn recent(api: &Console, now: Timestamp) -> Part {
     let last = api.agreement.read(|log| {
         let (_, entries) = log.audit().after(log.audit().count().saturating_sub(CHANGES as u64));
         let told = |(number, entry, _): (u64, &regions::control_log::audit::Entry, _)| {

@@ -1,7 +1,7 @@
 //! How many events nodes judge in a second, by how their counts grow.
 
 use super::sources::Heard;
-use crate::steward::message::NodeActors;
+use crate::steward::message::{NodeActors, judged};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;
 use std::time::Duration;
@@ -12,9 +12,6 @@ const EVENTS_OVER: Duration = Duration::from_secs(8);
 
 /// Time over which flagged events are: they are rarer.
 const FLAGGED_OVER: Duration = Duration::from_secs(60);
-
-/// The actor that counts verdicts.
-const COUNTS: &str = "/detection/threats";
 
 /// What a node had counted at some time.
 #[derive(Clone, Copy, Debug)]
@@ -83,13 +80,6 @@ impl Pace {
 
 fn count(node: &NodeActors, at: Duration) -> Option<Count> {
     judged(node).map(|(events, flagged)| Count { at, events, flagged })
-}
-
-/// Events that a node has judged since it started, and those of them that are threats.
-pub fn judged(node: &NodeActors) -> Option<(u64, u64)> {
-    let actor = node.actors.as_ref().ok()?.iter().find(|actor| actor.path.ends_with(COUNTS))?;
-    let state: serde_json::Value = serde_json::from_str(actor.state.as_deref()?).ok()?;
-    Some((state["events"].as_u64()?, state["threats"].as_u64()?))
 }
 
 fn rate(counts: &VecDeque<Count>) -> Option<Rate> {

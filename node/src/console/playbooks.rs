@@ -3,7 +3,7 @@
 use super::cluster::reason;
 use super::look::{empty, failed, fresh};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::Rollouts;
 use crate::report::words::{plural, visible};
 use crate::rollout::message::PlaybookView;
@@ -14,7 +14,7 @@ use std::time::Duration;
 type Heard = super::sources::Heard<Rollouts>;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (heard, now) = (api.rollouts().await, api.now());
     let list = match &heard.value {
         Some(all) => list(ask, all, &heard, now),

@@ -4,7 +4,7 @@ use super::cluster::reason;
 use super::graph::graph;
 use super::look::{empty, failed};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::report::words::{plural, visible};
 use crate::responding::message::{Asked, Brief, Detail, Proposal, Word};
 use futures_util::future::join_all;
@@ -15,7 +15,7 @@ use regions::roles::Resource;
 const SHOWN: usize = 20;
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let cluster = api.findings().cluster();
     let runs = match cluster {
         Some(cluster) => cluster.runs().await.map_err(|error| error.to_string()),

@@ -6,7 +6,7 @@ use super::board::Sorted;
 use super::frame::places;
 use super::look::{encoded, icon};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::report::words::{number, plural, visible};
 use maud::html;
 use regions::orders::Order;
@@ -41,7 +41,7 @@ impl Words {
 }
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let typed = ask.field("q").trim();
     let words = Words(typed.to_lowercase().split_whitespace().map(str::to_owned).collect());
     let mut found = pages(api, &words);
@@ -98,7 +98,7 @@ fn results(found: &[Found], typed: &str) -> Part {
     .into()
 }
 
-fn pages(api: &Shared, words: &Words) -> Vec<Found> {
+fn pages(api: &Console, words: &Words) -> Vec<Found> {
     let all = places(api).map(|place| (place.icon, place.name, place.path));
     let more = [
         ("up", "Summary", "/summary"),

@@ -2,7 +2,7 @@
 
 use super::frame::{alone, mark};
 use super::look::encoded;
-use crate::api::Shared;
+use crate::console::Console;
 use axum::extract::State;
 use axum::http::header::HeaderMap;
 use axum::http::{StatusCode, Uri};
@@ -21,7 +21,7 @@ pub fn within(to: Option<&String>) -> &str {
 }
 
 /// The page, where the company's issuer sends browsers back to, too.
-pub async fn page(State(api): State<Arc<Shared>>, uri: Uri, headers: HeaderMap) -> Response {
+pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap) -> Response {
     let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(&uri);
     let query = query.map(|query| query.0).unwrap_or_default();
     let to = within(query.get("to"));
@@ -40,7 +40,7 @@ pub async fn page(State(api): State<Arc<Shared>>, uri: Uri, headers: HeaderMap) 
 
 /// The same after somebody was not let in.
 pub fn refused(
-    api: &Shared,
+    api: &Console,
     to: &str,
     status: StatusCode,
     why: &str,
@@ -66,7 +66,7 @@ fn back(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
     alone("Sign in", headers, &body)
 }
 
-fn form(api: &Shared, to: &str, why: Option<&str>, headers: &HeaderMap) -> Response {
+fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
             h1.brand { (mark()) "Watchfire" }

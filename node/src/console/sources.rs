@@ -1,6 +1,6 @@
 //! What pages show of a cluster, asked for once however many look.
 
-use crate::api::Shared;
+use crate::console::Console;
 use crate::forecasting::{Heard as Forecasts, Wanted};
 use crate::operations::{Answers, Error, Rollouts, Survey};
 use crate::steward::message::{HealthView, NodeActors};
@@ -56,7 +56,7 @@ impl<T> Source<T> {
     /// asks, what was known before is good enough.
     async fn get(
         &self,
-        api: &Shared,
+        api: &Console,
         every: Duration,
         ask: impl Future<Output = Result<T, Error>>,
     ) -> Heard<T> {
@@ -97,35 +97,35 @@ pub struct Sources {
     forecasts: Source<Forecasts>,
 }
 
-impl Shared {
+impl Console {
     /// Regions, workloads and nodes.
     pub(super) async fn survey(&self) -> Heard<Survey> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
-        self.console.sources.survey.get(self, OFTEN, cluster.survey()).await
+        self.sources.survey.get(self, OFTEN, cluster.survey()).await
     }
 
     /// The actors of all nodes with what they say of themselves.
     pub(super) async fn actors(&self) -> Heard<Vec<NodeActors>> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
-        self.console.sources.actors.get(self, OFTEN, cluster.actors(None, true)).await
+        self.sources.actors.get(self, OFTEN, cluster.actors(None, true)).await
     }
 
     /// What will hurt nodes.
     pub(super) async fn health(&self) -> Heard<Answers<HealthView>> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
-        self.console.sources.health.get(self, SELDOM, cluster.health()).await
+        self.sources.health.get(self, SELDOM, cluster.health()).await
     }
 
     /// Bundles of models, and who uses which.
     pub(super) async fn rollouts(&self) -> Heard<Rollouts> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
-        self.console.sources.rollouts.get(self, OFTEN, cluster.rollouts()).await
+        self.sources.rollouts.get(self, OFTEN, cluster.rollouts()).await
     }
 
     /// What comes next, over all regions.
     pub(super) async fn outlooks(&self) -> Heard<Forecasts> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         let ask = async { cluster.node(None).await?.forecasts(&Wanted::default()).await };
-        self.console.sources.forecasts.get(self, SELDOM, ask).await
+        self.sources.forecasts.get(self, SELDOM, ask).await
     }
 }

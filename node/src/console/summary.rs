@@ -6,7 +6,7 @@ use super::look::{badge, failed, when};
 use super::overview::link;
 use super::threats::word;
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
+use crate::console::Console;
 use crate::operations::{assignee, grouped, label_of};
 use crate::report::words::{number, plural, visible};
 use cluster::replication::Record;
@@ -46,7 +46,7 @@ impl<'a> Found<'a> {
 }
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let days = ask.field("days").parse().ok();
     let days = days.filter(|days| DAYS.iter().any(|(one, _)| one == days)).unwrap_or(USUAL);
     let now = api.wall();

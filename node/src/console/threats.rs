@@ -3,8 +3,8 @@
 use super::board::{Row, Sorted};
 use super::look::{Lanes, badge, clock, empty, encoded, failed, icon, owner, sev};
 use super::{Ask, Part, Sheet};
-use crate::api::Shared;
-use crate::operations::{level, voters};
+use crate::console::Console;
+use crate::findings::view::{level, voters};
 use crate::report::words::{list, number, plural, severity_key, span, visible};
 use maud::{Markup, html};
 use regions::roles::Resource;
@@ -82,7 +82,7 @@ fn with(ask: &Ask, name: &str, value: &str) -> String {
 }
 
 /// The page.
-pub async fn page(api: &Shared, ask: &Ask) -> Sheet {
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (sorted, now) = (api.sorted().await, api.wall());
     let alone = api.findings().cluster().is_none();
     let filter = Filter {

@@ -5,7 +5,7 @@
 //! nothing else may follow in a stream until the request is complete. Streams are reused, because
 //! each leaves entries in the ledger; a sender has as many as it has concurrent requests.
 
-use crate::host::web::secret;
+use crate::host::entropy::secret;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Mutex;

@@ -1,6 +1,6 @@
 //! The file in which a node keeps the audit log: an entry a line, as JSON.
 
-use super::cluster_files::Error;
+use crate::host::files::Error;
 use crate::report::words::time;
 use regions::control_log::audit::{Entry, Link};
 use serde::{Deserialize, Serialize};

@@ -1,6 +1,7 @@
 //! A copy of a node's folder while it does not run, with what tells whether the copy is whole.
 
-use super::cluster_files::{self, Error, folder, node_config, read, write};
+use crate::host::cluster_files::{self, Error, node_config};
+use crate::host::files::{self, folder, read, write};
 use crate::membership::config::NodeConfig;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -32,11 +33,11 @@ pub struct About {
 
 fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     let path = path.to_owned();
-    move |error| Error::Io { path: path.clone(), error }
+    move |error| files::Error::Io { path: path.clone(), error }.into()
 }
 
 fn content(path: &Path, reason: String) -> Error {
-    Error::Content { path: path.to_owned(), reason }
+    files::Error::Content { path: path.to_owned(), reason }.into()
 }
 
 /// All files below a folder, by their paths in it.

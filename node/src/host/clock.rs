@@ -87,6 +87,18 @@ impl cluster::coordinator::Clock for BootClock {
     }
 }
 
+/// Now, for stamps of what people say.
+pub fn wall() -> Timestamp {
+    SystemClock::start().wall()
+}
+
+/// Now, for certificates.
+pub fn now() -> std::time::SystemTime {
+    let wall = wall();
+    let micros = u64::try_from(wall.micros()).unwrap_or_default();
+    std::time::SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros)
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,16 +1,16 @@
 //! What a node of a cluster has on disk: its configuration and credentials, and who it is.
 
-use super::clock::{Clock as _, SystemClock};
+use crate::host::clock::now;
+use crate::host::files::{self, io_error, read, write, write_as};
 use crate::membership::config::{NodeConfig, OperatorConfig, Tls};
 use cluster::fabric::{Credentials, accepted, authority};
 use serde::{Deserialize, Serialize};
-use std::fs::{self, File, OpenOptions};
+use std::fs;
 use std::hash::{BuildHasher as _, Hasher as _};
-use std::io::{self, Write as _};
+use std::io::Write as _;
 use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as _};
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
-use threat::Timestamp;
 
 /// The file that says who a node is.
 const WHO: &str = "node.json";
@@ -22,22 +22,8 @@ const PROMISES: [&str; 2] = ["raft.redb", "state.redb"];
 /// What is wrong with a file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It cannot be read or written.
-    #[error("{path}: {error}", path = .path.display())]
-    Io {
-        /// Which file.
-        path: PathBuf,
-        /// Why.
-        error: io::Error,
-    },
-    /// It does not say what it should.
-    #[error("{path}: {reason}", path = .path.display())]
-    Content {
-        /// Which file.
-        path: PathBuf,
-        /// Why.
-        reason: String,
-    },
+    #[error(transparent)]
+    File(#[from] files::Error),
     /// A certificate that nobody believes any more.
     #[error(
         "{path}: this certificate ended on {on}, and no node listens to it any more. Issue a new \
@@ -71,63 +57,12 @@ pub enum Error {
     },
 }
 
-fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
-    let path = path.to_owned();
-    move |error| Error::Io { path: path.clone(), error }
-}
-
-/// Makes a folder and those above it, for their owner alone: what nodes keep holds lines of logs.
-///
-/// # Errors
-/// [`Error::Io`].
-pub fn folder(path: &Path) -> Result<(), Error> {
-    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
-}
-
-/// Reads a text file.
-///
-/// # Errors
-/// [`Error::Io`].
-pub fn read(path: &Path) -> Result<String, Error> {
-    fs::read_to_string(path).map_err(io_error(path))
-}
-
-/// Writes a file so that it is there whole or not at all, also after a power cut. `secret` ones are
-/// for their owner alone.
-///
-/// # Errors
-/// [`Error::Io`].
-pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
-    write_as(path, secret, |_| Ok(content.to_vec()))
-}
-
-/// As [`write`], of content that may depend on the file that gets it.
-fn write_as(
-    path: &Path,
-    secret: bool,
-    content: impl FnOnce(&File) -> io::Result<Vec<u8>>,
-) -> Result<(), Error> {
-    let failed = io_error(path);
-    let new = path.with_extension("new");
-    let folder = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    fs::create_dir_all(folder).map_err(&failed)?;
-    let mode = if secret { 0o600 } else { 0o644 };
-    // One that is left from a crash may have other rights.
-    let _ = fs::remove_file(&new);
-    let mut file =
-        OpenOptions::new().write(true).create_new(true).mode(mode).open(&new).map_err(&failed)?;
-    let content = content(&file).map_err(&failed)?;
-    file.write_all(&content).and_then(|()| file.sync_all()).map_err(&failed)?;
-    fs::rename(&new, path).map_err(&failed)?;
-    File::open(folder).and_then(|f| f.sync_all()).map_err(&failed)
-}
-
 /// Reads a node's configuration. Paths in it are seen from its folder.
 ///
 /// # Errors
 /// [`Error::Io`], [`Error::Content`] with line and column.
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
-    let content = |reason| Error::Content { path: path.to_owned(), reason };
+    let content = |reason| files::Error::Content { path: path.to_owned(), reason };
     let config = NodeConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
     let mut config = config;
     let folder = path.parent().unwrap_or(Path::new("."));
@@ -159,7 +94,7 @@ pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
 /// # Errors
 /// As [`node_config`].
 pub fn operator_config(path: &Path) -> Result<OperatorConfig, Error> {
-    let content = |reason| Error::Content { path: path.to_owned(), reason };
+    let content = |reason| files::Error::Content { path: path.to_owned(), reason };
     let mut config = OperatorConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
     resolve(&mut config.tls, path.parent().unwrap_or(Path::new(".")));
     Ok(config)
@@ -179,7 +114,7 @@ pub fn credentials(tls: &Tls) -> Result<Credentials, Error> {
     let (authorities, key) = (read(&tls.authorities)?, read(&tls.key)?);
     let (path, certificate) = (tls.certificate.clone(), read(&tls.certificate)?);
     let credentials = Credentials::of_pem(&authorities, &certificate, &key)
-        .map_err(|e| Error::Content { path: path.clone(), reason: e.to_string() })?;
+        .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
     let end = credentials.valid().end;
     if end <= now() {
         let on = jiff::Timestamp::try_from(end).unwrap_or_default().strftime("%F at %R UTC");
@@ -213,23 +148,6 @@ pub fn node_credentials(config: &NodeConfig) -> Result<Credentials, Error> {
         (Ok(_) | Err(Error::Ended { .. }), Some(renewed)) => Ok(renewed),
         (configured, _) => configured,
     }
-}
-
-/// Now, for stamps of what people say.
-pub fn wall() -> Timestamp {
-    SystemClock::start().wall()
-}
-
-/// Now, for certificates.
-pub fn now() -> SystemTime {
-    let wall = wall();
-    let micros = u64::try_from(wall.micros()).unwrap_or_default();
-    SystemTime::UNIX_EPOCH + std::time::Duration::from_micros(micros)
-}
-
-/// A number that nobody can guess, from the host's entropy.
-pub fn random() -> u64 {
-    std::collections::hash_map::RandomState::new().build_hasher().finish()
 }
 
 /// Who a node is, as its folder says.
@@ -280,19 +198,20 @@ pub fn who(config: &NodeConfig) -> Result<Option<(Who, bool)>, Error> {
     if !path.exists() {
         return Ok(None);
     }
-    let content = |reason: String| Error::Content { path: path.clone(), reason };
+    let content = |reason: String| files::Error::Content { path: path.clone(), reason };
     let parsed = |e: serde_json::Error| content(e.to_string());
     let Written { who, check, place: known } =
         serde_json::from_str(&read(&path)?).map_err(parsed)?;
     if check.is_some() && check != Written::of(&who).map_err(parsed)?.check {
-        return Err(content("the file is damaged: its checksum does not match".into()));
+        return Err(content("the file is damaged: its checksum does not match".into()).into());
     }
     if (&who.cluster, &who.name) != (&config.cluster, &config.name) {
         let (cluster, name) = (&who.cluster, &who.name);
         return Err(content(format!(
             "the folder is of node {name} of cluster {cluster}, the configuration of {} of {}",
             config.name, config.cluster
-        )));
+        ))
+        .into());
     }
     if let Some(file) = PROMISES.into_iter().find(|file| !config.data.join(file).exists()) {
         return Err(Error::Lost { path, id: who.id, name: who.name, file });
@@ -309,13 +228,13 @@ pub fn who(config: &NodeConfig) -> Result<Option<(Who, bool)>, Error> {
 pub fn is(config: &NodeConfig, who: &Who, is_copy: bool) -> Result<(), Error> {
     let path = config.data.join(WHO);
     let content =
-        |e: serde_json::Error| Error::Content { path: path.clone(), reason: e.to_string() };
+        |e: serde_json::Error| files::Error::Content { path: path.clone(), reason: e.to_string() };
     let mut written = Written::of(who).map_err(content)?;
-    write_as(&path, false, |file| {
+    Ok(write_as(&path, false, |file| {
         // No place is that of a copy, which is not forgotten if the node ends before that.
         written.place = Some(if is_copy { String::new() } else { place(&file.metadata()?) });
         Ok(serde_json::to_vec_pretty(&written)?)
-    })
+    })?)
 }
 
 /// Writes a certificate and its key beside each other.
@@ -324,7 +243,7 @@ pub fn is(config: &NodeConfig, who: &Who, is_copy: bool) -> Result<(), Error> {
 /// [`Error::Io`].
 pub fn write_made(certificate: &Path, key: &Path, made: &authority::Made) -> Result<(), Error> {
     write(key, made.key.as_bytes(), true)?;
-    write(certificate, made.certificate.as_bytes(), false)
+    Ok(write(certificate, made.certificate.as_bytes(), false)?)
 }
 
 #[cfg(test)]
@@ -357,7 +276,7 @@ mod tests {
         fs::write(&path, serde_json::to_vec(&me).unwrap()).unwrap();
         assert_eq!(who(&config).unwrap(), Some((me, false)), "as older programs wrote it");
         config.name = "eu-2".into();
-        assert!(matches!(who(&config), Err(Error::Content { .. })));
+        assert!(matches!(who(&config), Err(Error::File(files::Error::Content { .. }))));
     }
 
     #[test]
@@ -419,21 +338,5 @@ mod tests {
         assert_eq!(left(19, (&trusted, 90)).unwrap(), 70);
         let ended = left(19, (&trusted, 18)).unwrap_err().to_string();
         assert!(ended.contains("eu-1.pem: this certificate ended on 20"), "{ended}");
-    }
-
-    #[test]
-    fn a_secret_is_for_its_owner_and_no_half_file_is_left() {
-        use std::os::unix::fs::PermissionsExt as _;
-        let folder = tempfile::tempdir().unwrap();
-        super::folder(&folder.path().join("data")).unwrap();
-        let data = fs::metadata(folder.path().join("data")).unwrap();
-        assert_eq!(data.permissions().mode() & 0o777, 0o700);
-        let path = folder.path().join("in/a.key");
-        write(&path, b"one", true).unwrap();
-        write(&path, b"two", true).unwrap();
-        assert_eq!(fs::read(&path).unwrap(), b"two");
-        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
-        assert_eq!(fs::read_dir(path.parent().unwrap()).unwrap().count(), 1);
-        assert_ne!(random(), random());
     }
 }

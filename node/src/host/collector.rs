@@ -1,7 +1,7 @@
 //! Exports spans to a collector by OTLP over HTTP, in batches and on a separate thread. Spans that
 //! do not fit into the queue are dropped and counted, so that telemetry never delays events.
 
-use super::outgoing::trusted;
+use crate::host::http;
 use crate::monitor::{Loss, Losses};
 use async_trait::async_trait;
 use opentelemetry::KeyValue;
@@ -11,7 +11,8 @@ use opentelemetry_sdk::Resource;
 use opentelemetry_sdk::error::OTelSdkResult;
 use opentelemetry_sdk::trace::{self, BatchSpanProcessor, SpanData, SpanProcessor as _};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
@@ -41,8 +42,9 @@ impl Collector {
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
         let slots = Arc::new(Semaphore::new(queue_size()));
+        let agent = http::client(PATIENCE).tls_config(http::tls(http::roots())).build().into();
         let away = AtomicBool::default();
-        let client = Client { agent: agent(), url: url.clone(), away, losses: losses.clone() };
+        let client = Client { agent, url: url.clone(), away, losses: losses.clone() };
         let exporter =
             SpanExporter::builder().with_http().with_http_client(client).with_endpoint(url).build();
         let mut processor = match exporter {
@@ -106,17 +108,6 @@ impl trace::SpanExporter for Exporter {
     fn set_resource(&mut self, resource: &Resource) {
         self.inner.set_resource(resource);
     }
-}
-
-fn agent() -> ureq::Agent {
-    let config = ureq::Agent::config_builder()
-        .max_redirects(0)
-        .http_status_as_error(false)
-        .timeout_global(Some(PATIENCE))
-        .user_agent("watchfire")
-        .tls_config(trusted())
-        .build();
-    config.into()
 }
 
 /// Waits where it is asked: on the thread of the batches.

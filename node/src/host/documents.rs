@@ -2,7 +2,7 @@
 //! are in a state folder, so that whoever reads one reads the other; the targets that are told of
 //! findings; and what responses act with.
 
-use super::cluster_files::{Error, write};
+use crate::host::files::{Error, write};
 use cluster::BoxFuture;
 use flate2::Compression;
 use flate2::read::GzDecoder;

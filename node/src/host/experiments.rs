@@ -5,8 +5,8 @@
 //! whatever breaks in it breaks nothing here.
 
 use super::SystemClock;
-use super::cluster_files::{Error as FileError, folder, write};
 use crate::experiments::{Error, Far, KEPT, KEPT_BYTES, Known, Run, SHARE, Wanted};
+use crate::host::files::{Error as FileError, folder, write};
 use crate::report::words::time;
 use actors::ports::Clock as _;
 use std::collections::BTreeMap;

@@ -1,7 +1,9 @@
 //! Joining with a token, on this host: sockets, files, the clock and randomness.
 
-use super::cluster_files::{self, credentials, node_config, now, write};
 use super::tcp::{Door, Tcp};
+use crate::host::clock::now;
+use crate::host::cluster_files::{self, credentials, node_config};
+use crate::host::files::{self, write};
 use crate::membership::config::{self, NodeConfig, Template};
 use cluster::BoxFuture;
 pub use cluster::fabric::joining::Token;
@@ -30,7 +32,9 @@ pub enum Error {
     Expired(u64, joining::Error),
     /// A file.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Config(#[from] cluster_files::Error),
+    #[error(transparent)]
+    Files(#[from] files::Error),
     /// The folder is in use.
     #[error(
         "{path} already exists: use another --folder, or run the node that it belongs to \

@@ -1,6 +1,6 @@
 //! What targets were told, and what became of messages, in a folder of a node's own.
 
-use super::cluster_files::{self, write};
+use crate::host::files::{self, write};
 use crate::sinks::message::Noted;
 use crate::sinks::told::{self, News, Told};
 use std::collections::BTreeMap;
@@ -44,7 +44,7 @@ pub enum Error {
     },
     /// It is written anew.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Files(#[from] files::Error),
     /// It is not what was written, or of a later release.
     #[error("{path}: {error}", path = .path.display())]
     Told {

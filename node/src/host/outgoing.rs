@@ -1,6 +1,6 @@
 //! Sends what is to be sent, to no other address than a target may have.
 
-use super::issuer::roots;
+use crate::host::http;
 use crate::sinks::address::Allowed;
 use crate::sinks::mail::{Letter, Tls};
 use crate::sinks::sending::{Answer, Http, Piece, Stream};
@@ -11,16 +11,15 @@ use rustls::{ClientConfig, ClientConnection, RootCertStore};
 use rustls_native_certs::load_native_certs;
 use std::error::Error as _;
 use std::fs::OpenOptions;
+use std::thread;
 use std::io::{self, ErrorKind, Read as _, Write as _};
 use std::net::{Shutdown, SocketAddr, TcpStream, ToSocketAddrs as _};
 use std::path::PathBuf;
 use std::sync::Arc;
-use std::thread;
 use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 use ureq::config::Config;
 use ureq::http::{Request, Uri};
-use ureq::tls::{RootCerts, TlsConfig, TlsProvider};
 use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
 use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
 
@@ -277,26 +276,13 @@ fn words(error: &ureq::Error) -> String {
     }
 }
 
-/// TLS with servers that this machine trusts.
-pub(super) fn trusted() -> TlsConfig {
-    TlsConfig::builder()
-        .provider(TlsProvider::Rustls)
-        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
-        .root_certs(RootCerts::Specific(Arc::new(roots())))
-        .build()
-}
-
 /// Speaks to what these addresses allow.
 pub(super) fn agent(allowed: Allowed) -> ureq::Agent {
-    let config = ureq::Agent::config_builder()
-        .max_redirects(0)
+    let config = http::client(PATIENCE)
         .max_redirects_will_error(false)
-        .http_status_as_error(false)
-        .timeout_global(Some(PATIENCE))
-        .user_agent("watchfire")
         // What a proxy resolves cannot be looked at.
         .proxy(None)
-        .tls_config(trusted())
+        .tls_config(http::tls(http::roots()))
         .build();
     ureq::Agent::with_parts(config, DefaultConnector::default(), Guarded(allowed))
 }

@@ -1,8 +1,8 @@
 //! Performs the requests of responses: runs programs, logs on to machines, asks servers.
 
 use super::documents::{Documents, RESPONSE_CONFIG};
-use super::outgoing::agent;
-use crate::responding::{Outside, config};
+use crate::host::outgoing::agent;
+use crate::responding::Outside;
 use crate::sinks::address::Allowed;
 use cluster::BoxFuture;
 use regions::control_log::Hash;

@@ -1,7 +1,7 @@
 //! The rows that a node learns from, in its folder: a file for each sample. They are no record of
 //! anything, so one that is damaged or lost costs its rows and no more.
 
-use super::cluster_files::{Error, write};
+use crate::host::files::{Error, write};
 use learning::recent::{Recent, Shelf};
 use std::collections::BTreeSet;
 use std::fs;

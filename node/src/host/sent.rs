@@ -1,11 +1,13 @@
 //! What a sender remembers: how far each log was acknowledged, by which cluster, and by which bytes
 //! it is known again. Only a log with the same bytes goes on where it was.
 
-use super::cluster_files::{self, operator_config, read, write};
-use super::read::{self as reading, ByteSource};
+use super::read as reading;
+use super::read::ByteSource;
 use super::segment::FollowCheckpoint;
 use super::siblings::{BEGINNING_BYTES, HEAD_BYTES, Mark, Sibling, beginning, same_log};
 use super::walk::Place;
+use crate::host::cluster_files::{self, operator_config};
+use crate::host::files::{self, read, write};
 use intake::{Checkpoint, Decoder, Options};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -24,7 +26,10 @@ const NOTES: usize = 20_000;
 pub enum Error {
     /// A note, or a file.
     #[error(transparent)]
-    Files(#[from] cluster_files::Error),
+    Files(#[from] files::Error),
+    /// The configuration of the operator.
+    #[error(transparent)]
+    Config(#[from] cluster_files::Error),
     /// The log cannot be read.
     #[error(transparent)]
     Log(#[from] reading::Error),
@@ -151,7 +156,7 @@ impl Notes {
         place: &Path,
         name: Option<&str>,
     ) -> Result<Standing, Error> {
-        let failed = |error| cluster_files::Error::Io { path: path.to_owned(), error };
+        let failed = |error| files::Error::Io { path: path.to_owned(), error };
         let full = path.canonicalize().map_err(failed)?;
         let mut begins = Vec::new();
         let file = File::open(path).map_err(failed)?;
@@ -239,10 +244,8 @@ impl Notes {
     pub fn keep(&mut self, standing: &Standing) -> Result<(), Error> {
         let hash = blake3::hash(standing.source.as_bytes()).to_hex();
         let path = self.folder.join(format!("{}.json", &hash[..16]));
-        let bytes = serde_json::to_vec(standing).map_err(|e| cluster_files::Error::Content {
-            path: path.clone(),
-            reason: e.to_string(),
-        })?;
+        let bytes = serde_json::to_vec(standing)
+            .map_err(|e| files::Error::Content { path: path.clone(), reason: e.to_string() })?;
         self.all.insert(standing.source.clone(), standing.clone());
         Ok(write(&path, &bytes, false)?)
     }

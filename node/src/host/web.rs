@@ -1,7 +1,6 @@
-//! The certificate by which browsers and programs know the API, and the secrets by which it knows
-//! them.
+//! TLS configuration for the servers of a node.
 
-use super::cluster_files::{Error, read};
+use crate::host::files::{Error, read};
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 use rustls::server::WebPkiClientVerifier;
@@ -49,21 +48,4 @@ fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
     }
     let made = WebPkiClientVerifier::builder(Arc::new(roots)).build();
     made.map_err(|e| content(e.to_string()))
-}
-
-/// 32 bytes that nobody can guess, as 64 digits.
-pub fn secret() -> String {
-    blake3::Hash::from_bytes(random()).to_hex().to_string()
-}
-
-/// 32 bytes that nobody can guess, from the host's entropy.
-///
-/// # Panics
-/// When the host has none: whatever was made instead could be guessed.
-#[expect(clippy::expect_used, reason = "no secret is better than one that others can guess")]
-pub fn random() -> [u8; 32] {
-    let mut bytes = [0; 32];
-    let provider = rustls::crypto::ring::default_provider();
-    provider.secure_random.fill(&mut bytes).expect("the host has entropy");
-    bytes
 }

@@ -3,7 +3,7 @@
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
 use crate::host::clock::{Clock as _, SystemClock};
-use crate::host::web::secret;
+use crate::host::entropy::secret;
 use cluster::control::{ControlRequest, ControlResponse};
 use regions::control_log::access::{Access, Kind, Pass, PassId};
 use regions::control_log::{Command, Reach, audit};

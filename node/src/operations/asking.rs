@@ -1,8 +1,10 @@
 //! Requests to the nodes of a cluster: to the first that answers, to the leader, or to all.
 
 use super::{Error, Outcome};
-use crate::host::cluster_files::random;
-use crate::membership::operator;
+use crate::host::cluster_files;
+use crate::host::entropy::random;
+use crate::host::tcp::Tcp;
+use crate::membership::config::OperatorConfig;
 use cluster::control::{self, ControlRequest, ControlResponse, MemberView, NodeStatus};
 use cluster::fabric::Fabric;
 use regions::control_log::{Client, Command, Refusal, Reply, Request};
@@ -273,4 +275,14 @@ pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a Membe
         name: name.to_owned(),
         known: status.members.values().map(|m| m.name.clone()).collect(),
     })
+}
+
+/// An operator's way to ask the nodes of its configuration, and their addresses.
+///
+/// # Errors
+/// When the configuration or a certificate cannot be read.
+pub fn operator(config: &Path) -> Result<(Fabric, Vec<String>), cluster_files::Error> {
+    let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
+    let credentials = cluster_files::credentials(&tls)?;
+    Ok((Fabric::new(credentials, Arc::new(Tcp), None, random()), nodes))
 }

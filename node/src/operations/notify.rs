@@ -2,9 +2,9 @@
 
 use super::asking::NODE_TIME;
 use super::{Cluster, Error};
-use crate::host::cluster_files::wall;
+use crate::host::clock::wall;
 use crate::host::documents::channel_document;
-use crate::host::web::secret;
+use crate::host::entropy::secret;
 use crate::sinks::Sinks;
 use crate::sinks::config::{Config, Wanted};
 use crate::sinks::message::{Ask, Noted, Said, View};

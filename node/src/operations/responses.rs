@@ -3,7 +3,7 @@
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
 use crate::host::documents::RESPONSE_CONFIG;
-use crate::host::web::secret;
+use crate::host::entropy::secret;
 use crate::responding::Responses;
 use crate::responding::message::{
     Arm, Ask, Begin, Brief, Detail, Plan, Proposal, Replay, Replayed, Reply, Said,

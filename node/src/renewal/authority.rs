@@ -1,7 +1,9 @@
 //! The side of the authority.
 
 use super::{Error, FORMAT, Request, Response};
-use crate::host::cluster_files::{now, random, read};
+use crate::host::clock::now;
+use crate::host::entropy::random;
+use crate::host::files::read;
 use crate::host::tcp::{Door, Tcp};
 use crate::operations::Cluster;
 use cluster::BoxFuture;

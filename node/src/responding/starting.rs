@@ -5,7 +5,7 @@ use super::automatic::BY;
 use super::kept::{About, Error, Kept};
 use super::known::Active;
 use super::message::Begin;
-use crate::host::web::secret;
+use crate::host::entropy::secret;
 use crate::monitor::Loss;
 use crate::monitor::control_log::CROWDED_RUNS;
 use cluster::replication::Record;

@@ -3,7 +3,7 @@
 use super::Rollout;
 use super::limits::PIECE_BYTES;
 use super::message::{Framed, ModelRequest, ModelResponse, Standing};
-use crate::host::cluster_files::random;
+use crate::host::entropy::random;
 use cluster::BoxFuture;
 use cluster::fabric::Fabric;
 use cluster::rpc::{self, Error};

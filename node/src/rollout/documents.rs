@@ -6,8 +6,8 @@
 use super::limits::BUNDLE_BYTES;
 use super::message::{DocumentView, ModelResponse};
 use super::{Core, Error, blobs, lock};
-use crate::host::cluster_files as files;
 use crate::host::documents::{Documents, is_name, is_private, unpack};
+use crate::host::files;
 use crate::report::words::visible;
 use crate::rules::Rules;
 use cluster::rpc;

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 use std::sync::Arc;
 use threat::Text;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 /// What the log says of this node's bundles.
 #[derive(Debug, Default)]

@@ -2,7 +2,7 @@
 
 use super::change::Change;
 use super::parties::{Parties, activity, of_ten};
-use crate::operations::{level, status};
+use crate::findings::view::{level, status};
 use jiff::Timestamp as Instant;
 use serde_json::{Map, Value, json};
 use threat::Timestamp;

@@ -2,7 +2,7 @@
 
 use super::change::Change;
 use super::parties::{Parties, activity, joined, of_ten};
-use crate::operations::status;
+use crate::findings::view::status;
 use crate::report::words::visible;
 
 /// What may set fields apart. The last one is in no value that is visible; relays that make it

@@ -16,7 +16,7 @@ use super::stories::{self, Known, Story, fold, limit};
 use super::targets::{Target, Way};
 use super::told::{Entry, News, State, Told};
 use super::trial;
-use crate::host::cluster_files::random;
+use crate::host::entropy::random;
 use crate::host::outgoing::Outgoing;
 use crate::monitor::Loss;
 use crate::report::words::{time, visible};
@@ -517,8 +517,7 @@ mod tests {
     use super::*;
     use crate::host::outgoing::tests::mail_server;
     use crate::sinks::config::Wanted;
-    use crate::sinks::tests::TestNode;
-    use crate::sinks::tests::record;
+    use crate::sinks::tests::{TestNode, record};
     use threat::Severity;
 
     #[tokio::test(flavor = "multi_thread")]

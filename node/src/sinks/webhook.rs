@@ -5,7 +5,7 @@ use super::change::Change;
 use super::config::Secret;
 use super::sending::{Answer, Around, Feeds, Http, Step, once};
 use crate::findings::Activity;
-use crate::operations::ThreatView;
+use crate::findings::view::ThreatView;
 use crate::report::words::time;
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

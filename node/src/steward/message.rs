@@ -156,3 +156,13 @@ impl Message for StewardResponse {
         codec::decode(VERSION, bytes).map_err(Error::malformed)
     }
 }
+
+/// The actor that counts verdicts.
+const COUNTS: &str = "/detection/threats";
+
+/// Events that a node has judged since it started, and those of them that are threats.
+pub fn judged(node: &NodeActors) -> Option<(u64, u64)> {
+    let actor = node.actors.as_ref().ok()?.iter().find(|actor| actor.path.ends_with(COUNTS))?;
+    let state: serde_json::Value = serde_json::from_str(actor.state.as_deref()?).ok()?;
+    Some((state["events"].as_u64()?, state["threats"].as_u64()?))
+}

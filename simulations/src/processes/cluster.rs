@@ -14,10 +14,12 @@ use crate::plan::{Micros, Plan, PlannedLink};
 use crate::strangers::{Known, OTHER, Strangers};
 use cluster::control::{ControlRequest, ControlResponse, NodeStatus, ask};
 use cluster::fabric::{Fabric, Identity, Transport, authority};
-use node::host::cluster_files::{self, now, write_made};
+use node::host::clock::now;
+use node::host::cluster_files::{self, write_made};
+use node::host::files;
 use node::host::tcp::Tcp;
 use node::membership::config::Template;
-use node::membership::operator;
+use node::operations::operator;
 use rustix::process::Signal;
 use std::io;
 use std::os::fd::OwnedFd;
@@ -112,7 +114,7 @@ impl Cluster {
         let folder = Folder::make(plan.seed)?;
         let key = authority::found(NAME, now()).map_err(Error::certificate)?;
         let at = &folder.path;
-        cluster_files::write(&at.join("ca.pem"), key.certificate.as_bytes(), false)?;
+        files::write(&at.join("ca.pem"), key.certificate.as_bytes(), false)?;
         let ends = 0..plan.nodes.len();
         let made: Result<Vec<(Node, OwnedFd)>, Error> = std::thread::scope(|scope| {
             let make = |place: usize| {
@@ -142,7 +144,7 @@ impl Cluster {
         devices.push(device);
         certificate(at, "operator", &Identity::operator(NAME, "operator"), &key.key)?;
         let addresses: Vec<String> = ends.map(|n| format!("{}:{PORT}", address(n))).collect();
-        cluster_files::write(&at.join("operator.toml"), asks(&addresses).as_bytes(), false)?;
+        files::write(&at.join("operator.toml"), asks(&addresses).as_bytes(), false)?;
         let of = |end: usize| plan.nodes.get(end).map(|node| node.region);
         let way = |from, to| match (of(from), of(to)) {
             (Some(from), Some(to)) => plan.links[from][to],
@@ -284,7 +286,7 @@ fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Erro
         wan_ms: 0,
     };
     let path = at.join(format!("{}.toml", node.name));
-    Ok(cluster_files::write(&path, template.text().as_bytes(), false)?)
+    Ok(files::write(&path, template.text().as_bytes(), false)?)
 }
 
 /// The profile whose heartbeat is that of the plan.

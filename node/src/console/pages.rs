@@ -1,0 +1,56 @@
+//! The table of pages. A new page is a module with a function `page`, and a row here.
+
+use super::{
+    Ask, Console, Sheet, actors, audit, chaos, cluster, exceptions, forecast, incident, me, models,
+    notify, overview, playbooks, responses, search, summary, threats,
+};
+use ::cluster::BoxFuture;
+
+/// A page for signed-in users.
+pub struct Page {
+    pub path: &'static str,
+    /// The path of the navigation entry that is highlighted on this page.
+    pub section: &'static str,
+    render: for<'a> fn(&'a Console, &'a Ask) -> BoxFuture<'a, Sheet>,
+}
+
+macro_rules! page {
+    ($path:literal, $section:literal, $render:path) => {
+        Page { path: $path, section: $section, render: |api, ask| Box::pin($render(api, ask)) }
+    };
+}
+
+pub const PAGES: &[Page] = &[
+    page!("/", "/", overview::page),
+    page!("/summary", "/", summary::page),
+    page!("/threats", "/threats", threats::page),
+    page!("/threats/{id}", "/threats", incident::page),
+    page!("/exceptions", "/threats", exceptions::page),
+    page!("/notify", "/threats", notify::page),
+    page!("/actors", "/actors", actors::page),
+    page!("/cluster", "/cluster", cluster::page),
+    page!("/models", "/models", models::page),
+    page!("/responses", "/responses", responses::page),
+    page!("/playbooks", "/responses", playbooks::page),
+    page!("/forecast", "/forecast", forecast::page),
+    page!("/chaos", "/chaos", chaos::page),
+    page!("/audit", "/audit", audit::page),
+    page!("/search", "/search", search::page),
+    page!("/me", "/me", me::page),
+];
+
+impl Page {
+    /// Returns whether this program has the page: not every build can run chaos experiments.
+    pub fn is_served(&self, console: &Console) -> bool {
+        self.path != "/chaos" || console.experiments().is_some()
+    }
+}
+
+pub fn find(path: &str) -> Option<&'static Page> {
+    PAGES.iter().find(|page| page.path == path)
+}
+
+/// Renders the requested page.
+pub(super) async fn render(console: &Console, request: &Ask) -> Sheet {
+    (find(request.page).unwrap_or(&PAGES[0]).render)(console, request).await
+}

@@ -1,0 +1,99 @@
+//! Reads files, and writes them atomically and durably.
+
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Write as _};
+use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _};
+use std::path::{Path, PathBuf};
+
+/// A file that cannot be accessed, or whose content is invalid.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// It cannot be read or written.
+    #[error("{path}: {error}", path = .path.display())]
+    Io {
+        /// Which file.
+        path: PathBuf,
+        /// Why.
+        error: io::Error,
+    },
+    /// It does not say what it should.
+    #[error("{path}: {reason}", path = .path.display())]
+    Content {
+        /// Which file.
+        path: PathBuf,
+        /// Why.
+        reason: String,
+    },
+}
+
+/// Returns a function that attaches `path` to an I/O error.
+pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
+    let path = path.to_owned();
+    move |error| Error::Io { path: path.clone(), error }
+}
+
+/// Makes a folder and those above it, for their owner alone: what nodes keep holds lines of logs.
+///
+/// # Errors
+/// [`Error::Io`].
+pub fn folder(path: &Path) -> Result<(), Error> {
+    fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
+}
+
+/// Reads a text file.
+///
+/// # Errors
+/// [`Error::Io`].
+pub fn read(path: &Path) -> Result<String, Error> {
+    fs::read_to_string(path).map_err(io_error(path))
+}
+
+/// Writes a file so that it is there whole or not at all, also after a power cut. `secret` ones are
+/// for their owner alone.
+///
+/// # Errors
+/// [`Error::Io`].
+pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
+    write_as(path, secret, |_| Ok(content.to_vec()))
+}
+
+/// As [`write`], of content that may depend on the file that gets it.
+pub fn write_as(
+    path: &Path,
+    secret: bool,
+    content: impl FnOnce(&File) -> io::Result<Vec<u8>>,
+) -> Result<(), Error> {
+    let failed = io_error(path);
+    let new = path.with_extension("new");
+    let folder = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    fs::create_dir_all(folder).map_err(&failed)?;
+    let mode = if secret { 0o600 } else { 0o644 };
+    // One that is left from a crash may have other rights.
+    let _ = fs::remove_file(&new);
+    let mut file =
+        OpenOptions::new().write(true).create_new(true).mode(mode).open(&new).map_err(&failed)?;
+    let content = content(&file).map_err(&failed)?;
+    file.write_all(&content).and_then(|()| file.sync_all()).map_err(&failed)?;
+    fs::rename(&new, path).map_err(&failed)?;
+    File::open(folder).and_then(|f| f.sync_all()).map_err(&failed)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_is_for_its_owner_and_no_half_file_is_left() {
+        use std::os::unix::fs::PermissionsExt as _;
+        let folder = tempfile::tempdir().unwrap();
+        super::folder(&folder.path().join("data")).unwrap();
+        let data = fs::metadata(folder.path().join("data")).unwrap();
+        assert_eq!(data.permissions().mode() & 0o777, 0o700);
+        let path = folder.path().join("in/a.key");
+        write(&path, b"one", true).unwrap();
+        write(&path, b"two", true).unwrap();
+        assert_eq!(fs::read(&path).unwrap(), b"two");
+        assert_eq!(fs::metadata(&path).unwrap().permissions().mode() & 0o777, 0o600);
+        assert_eq!(fs::read_dir(path.parent().unwrap()).unwrap().count(), 1);
+    }
+}
