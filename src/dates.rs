@@ -1,8 +1,8 @@
 //! What dates in logs leave out (year, time zone, order): options of all commands that read logs.
 
 use clap::Args;
+use host::clock::{self, Clock as _, SystemClock};
 use intake::DateOrder;
-use node::host::clock::{self, Clock as _, SystemClock};
 
 #[derive(Args, Default)]
 pub struct Dates {
@@ -40,7 +40,7 @@ fn order(text: &str) -> Result<DateOrder, String> {
 }
 
 fn offset(text: &str) -> Result<i32, &'static str> {
-    node::timezone::parse_offset(text).ok_or(
+    host::timezone::parse_offset(text).ok_or(
         "an offset such as +02:00 or -0500; if daylight saving time begins or ends within the \
          logs, read each part with its own",
     )

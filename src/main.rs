@@ -3,50 +3,25 @@
 //! One file per subcommand; nothing is decided here.
 
 use clap::{CommandFactory, Parser, Subcommand};
+#[cfg(feature = "simulate")]
+use commands::simulate;
+use commands::{
+    access, actors, audit, backup, bench, bundle, ca, cluster, config, detect, evaluate,
+    exceptions, explain, forecast, generate, indicators, join, label, learning, models, node,
+    notify, playbook, region, respond, rules, send, threats, train, up, workload,
+};
 use std::process::ExitCode;
 
 #[macro_use]
 mod print;
 
-mod access;
-mod actors;
-mod asking;
-mod audit;
-mod backup;
-mod bench;
-mod bundle;
-mod ca;
-mod cluster;
-mod config;
-mod console;
+mod commands;
 mod dates;
-mod detect;
-mod evaluate;
-mod exceptions;
-mod explain;
-mod forecast;
-mod generate;
-mod given;
-mod indicators;
-mod join;
-mod label;
-mod learning;
+mod documents;
 mod log;
-mod models;
-mod node;
-mod notify;
 mod paths;
-mod playbook;
-mod region;
-mod respond;
-mod rules;
-mod send;
-#[cfg(feature = "simulate")]
-mod simulate;
-mod threats;
-mod train;
-mod up;
-mod workload;
+mod prompt;
+mod tui;
 
 /// Exit codes, beside 0: the run completed, findings or not.
 mod exit {
@@ -161,7 +136,7 @@ enum Command {
     #[command(subcommand)]
     Workload(workload::Workload),
     /// Show a cluster live in the terminal: what needs a person, threats, actors and nodes
-    Console(console::Arguments),
+    Console(tui::Arguments),
     /// Show the actors within the nodes of a cluster, and how they do
     Actors(actors::Arguments),
     /// Manage who may sign in to the HTTP API: people, links and keys of programs
@@ -228,7 +203,7 @@ fn main() -> ExitCode {
         Command::Respond(what) => respond::run(&what),
         Command::Region(what) => region::run(&what),
         Command::Workload(what) => workload::run(&what),
-        Command::Console(arguments) => console::run(&arguments),
+        Command::Console(arguments) => tui::run(&arguments),
         Command::Actors(arguments) => actors::run(&arguments),
         Command::Access(what) => access::run(&what),
         Command::Audit(arguments) => audit::run(&arguments),
@@ -302,6 +277,6 @@ fn manual() -> anyhow::Result<ExitCode> {
 
 /// A runtime for the node: as many threads as the machine has processors.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
-    ::node::host::usage::allow_files();
+    host::usage::allow_files();
     tokio::runtime::Builder::new_multi_thread().enable_all().build()
 }

@@ -1,11 +1,11 @@
 //! Input files that several subcommands share: logs, rules, bundles, state.
 
-use crate::rules::{Library, Shelf};
+use crate::commands::rules::{Library, Shelf};
 use anyhow::{Context, Result, bail};
 use detection::bundle::Bundle;
 use detection::rules::{LoadProblem, RuleSet};
+use host::{Place, Walk, walk};
 use indicators::Set;
-use node::host::{Place, Walk, walk};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use unpacking::{Source, Unpacked};
@@ -26,7 +26,7 @@ pub fn followed(paths: &[PathBuf]) -> Result<Found> {
     if paths.iter().any(|path| path.as_os_str() == "-") {
         bail!("--follow reads files; omit it to read standard input to its end");
     }
-    let (walked, left_out) = node::host::followed(paths);
+    let (walked, left_out) = host::followed(paths);
     if let Some(first) = left_out.first() {
         let more = match left_out.len() - 1 {
             0 => String::new(),
@@ -147,5 +147,5 @@ pub fn bundle(path: &Path) -> Result<Bundle> {
 
 /// The state file in the folder asked for, or in the usual one.
 pub fn state(folder: Option<PathBuf>) -> PathBuf {
-    node::host::paths::state_dir(folder).join(STATE_FILE)
+    host::paths::state_dir(folder).join(STATE_FILE)
 }

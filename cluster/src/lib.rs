@@ -9,6 +9,7 @@ pub mod member;
 pub mod replication;
 pub mod rpc;
 mod seldom;
+pub mod tcp;
 #[cfg(feature = "sim")]
 pub mod testing;
 pub mod topology;

@@ -58,9 +58,9 @@ pub enum Error {
     },
     /// A file of the cluster.
     #[error(transparent)]
-    Config(#[from] ::node::host::cluster_files::Error),
+    Config(#[from] admin::adapters::cluster_files::Error),
     #[error(transparent)]
-    Files(#[from] node::host::files::Error),
+    Files(#[from] host::files::Error),
     /// A certificate.
     #[error("a certificate cannot be made or read: {0}")]
     Certificate(String),

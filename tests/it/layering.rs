@@ -1,86 +1,46 @@
 //! Dependencies point down only: which member may use which, and what the pure crates may use.
 
-use crate::workspace::{Graph, root};
+use crate::workspace::{Graph, is_test, root, shipped, sources};
 use cargo_metadata::DependencyKind;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::process::Command;
 
-/// Members from the bottom to the top, each with those that it may use. An entry names earlier ones
-/// only, so that the order holds at any depth.
-const LAYERS: &[(&str, &[&str])] = &[
-    ("threat", &[]),
-    ("traffic", &["threat"]),
-    ("flow", &["threat"]),
-    ("intake", &["threat", "flow"]),
-    ("indicators", &["threat"]),
-    ("detection", &["threat", "flow", "indicators"]),
-    ("learning", &["threat", "flow", "detection"]),
-    ("regions", &["threat"]),
-    ("forecast", &["threat"]),
-    ("response", &["threat"]),
-    ("store", &["threat", "flow", "intake", "detection", "learning"]),
-    ("actors", &["threat", "flow", "intake", "detection", "learning", "forecast", "store"]),
-    ("cluster", &["threat", "regions", "store"]),
-    ("unpacking", &[]),
-    (
-        "node",
-        &[
-            "threat",
-            "flow",
-            "intake",
-            "indicators",
-            "detection",
-            "learning",
-            "regions",
-            "forecast",
-            "response",
-            "store",
-            "actors",
-            "cluster",
-            "unpacking",
-            "traffic",
-        ],
-    ),
-    (
-        "simulations",
-        &[
-            "threat",
-            "flow",
-            "intake",
-            "detection",
-            "learning",
-            "regions",
-            "response",
-            "store",
-            "actors",
-            "cluster",
-            "traffic",
-            "node",
-        ],
-    ),
-    // The command knows the node, not its actors.
-    (
-        "watchfire",
-        &[
-            "threat",
-            "intake",
-            "indicators",
-            "detection",
-            "learning",
-            "forecast",
-            "response",
-            "store",
-            "traffic",
-            "unpacking",
-            "node",
-            "simulations",
-        ],
-    ),
+/// The workspace's crates from the bottom to the top. A crate may only use those of lower layers.
+const LAYERS: &[&[&str]] = &[
+    &["threat", "unpacking"],
+    &["text", "traffic", "flow", "indicators", "regions", "forecast", "response"],
+    &["intake", "detection"],
+    &["learning", "host"],
+    &["store"],
+    &["actors", "cluster"],
+    &["monitor", "pipeline"],
+    &["report", "datapath", "notify", "respond"],
+    &["detect", "ingest", "models"],
+    &["admin"],
+    &["shipper", "api"],
+    &["console"],
+    &["node"],
+    &["simulations"],
+    &["watchfire", "house"],
 ];
 
+/// Dependencies that the layers would allow, but the design does not.
+const FORBIDDEN: &[(&str, &[&str])] = &[
+    ("traffic", &["unpacking"]),
+    ("store", &["host", "regions"]),
+    ("actors", &["host", "regions"]),
+    ("cluster", &["host", "detection", "intake"]),
+    ("watchfire", &["actors"]),
+];
+
+/// The most lines of production code in a crate, and in a crate under `node/`.
+const MAX_CRATE_LINES: usize = 25_000;
+const MAX_NODE_CRATE_LINES: usize = 10_000;
+
 /// The crates that decide, without I/O.
-const ENGINE: [&str; 9] = [
+const ENGINE: [&str; 10] = [
     "threat",
+    "text",
     "flow",
     "intake",
     "indicators",
@@ -109,7 +69,21 @@ const FOREIGN: &[&str] = &[
 
 /// What engine crates use from outside, by whom and why.
 const ALLOWED: &[(&str, &[&str], &str)] = &[
-    ("serde", &ENGINE, "nouns are stored and sent"),
+    (
+        "serde",
+        &[
+            "threat",
+            "flow",
+            "intake",
+            "indicators",
+            "detection",
+            "learning",
+            "regions",
+            "forecast",
+            "response",
+        ],
+        "nouns are stored and sent",
+    ),
     (
         "thiserror",
         &[
@@ -149,7 +123,7 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
     ("aho-corasick", &["detection"], "finds the texts of many rules in one pass"),
     (
         "jiff",
-        &["intake", "indicators", "response"],
+        &["text", "intake", "indicators", "response"],
         "calendar dates to timestamps; its clock and time zone files are off",
     ),
     ("ndarray", &["detection", "learning"], "matrices of features"),
@@ -173,30 +147,34 @@ const ALLOWED: &[(&str, &[&str], &str)] = &[
 fn members_use_only_what_is_below_them() {
     let graph = Graph::read();
     let members = graph.members();
-    let known: BTreeSet<&str> = LAYERS.iter().map(|(name, _)| *name).chain(["house"]).collect();
-    assert_eq!(
-        known,
-        members.keys().copied().collect(),
-        "a member without a layer, or the reverse"
-    );
-    for (place, (name, allowed)) in LAYERS.iter().enumerate() {
-        let below: BTreeSet<&str> = LAYERS[..place].iter().map(|(name, _)| *name).collect();
-        assert!(
-            allowed.iter().all(|a| below.contains(a)),
-            "{name} is allowed what is not below it"
-        );
-        for dependency in &members[name].dependencies {
+    let layer = |name: &str| LAYERS.iter().position(|layer| layer.contains(&name));
+    let known: BTreeSet<&str> = LAYERS.concat().into_iter().collect();
+    assert_eq!(known, members.keys().copied().collect(), "each member needs a layer");
+    for (name, package) in &members {
+        let forbidden = FORBIDDEN.iter().find(|(user, _)| user == name).map_or(&[][..], |it| it.1);
+        for dependency in &package.dependencies {
             let other = dependency.name.as_str();
-            // Tests may use what is below, too; that keeps cycles out of them.
-            let fits = match dependency.kind {
-                DependencyKind::Development => below.contains(other),
-                _ => allowed.contains(&other),
-            };
-            assert!(fits || !members.contains_key(other), "{name} must not use {other}");
+            // Tests also use only lower layers, which keeps cycles out of them.
+            let is_below = layer(other) < layer(name);
+            let is_test = dependency.kind == DependencyKind::Development;
+            let leaves_engine =
+                ENGINE.contains(name) && layer(other).is_some() && !ENGINE.contains(&other);
+            let is_forbidden = !is_test && (forbidden.contains(&other) || leaves_engine);
+            assert!(is_below && !is_forbidden, "{name} must not use {other}");
         }
-        let reached = graph.reach(name);
-        let wrong = reached.iter().find(|r| members.contains_key(**r) && !below.contains(**r));
-        assert_eq!(wrong, None, "{name} reaches what is not below it");
+    }
+}
+
+#[test]
+fn crates_stay_small() {
+    let mut lines = BTreeMap::<String, usize>::new();
+    for (path, text) in sources().into_iter().filter(|(path, _)| !is_test(path)) {
+        let dir = path.split("src/").next().unwrap_or_default();
+        *lines.entry(dir.to_owned()).or_default() += shipped(&text).lines().count();
+    }
+    for (dir, lines) in lines {
+        let max = if dir.starts_with("node/") { MAX_NODE_CRATE_LINES } else { MAX_CRATE_LINES };
+        assert!(lines <= max, "{dir} has {lines} lines; split it");
     }
 }
 

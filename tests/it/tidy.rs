@@ -1,7 +1,7 @@
 //! How files look. Formatting, the length of functions, `unwrap` and the
 //! engine's forbidden calls are rustfmt's and clippy's; here is what those cannot see.
 
-use crate::workspace::{Graph, files, sources, text};
+use crate::workspace::{Graph, files, is_test, shipped, sources, text};
 
 /// Lines of a file, at most. A file is split where its jobs part, which is long before this.
 const LINES: usize = 600;
@@ -38,16 +38,16 @@ const MAY_NAME: &[(&str, &str, &str)] = &[
     ("docs/formats.md", "/root/", "a folder that the audit daemon is to watch"),
     ("tests/it/tidy.rs", "/home/", "the entries of this very list"),
     ("tests/it/tidy.rs", "/root/", "the entries of this very list"),
-    ("traffic/src/writers/auth_log.rs", "/home/", "a working directory in sudo's record"),
-    ("traffic/src/hosts/linux.rs", "/home/", "working directories in audit records"),
-    ("traffic/tests/golden/auth.log", "/home/", "a working directory in sudo's record"),
-    ("traffic/tests/golden/auth-5424.log", "/home/", "a working directory in sudo's record"),
+    ("engine/traffic/src/writers/auth_log.rs", "/home/", "a working directory in sudo's record"),
+    ("engine/traffic/src/hosts/linux.rs", "/home/", "working directories in audit records"),
+    ("engine/traffic/tests/golden/auth.log", "/home/", "a working directory in sudo's record"),
+    ("engine/traffic/tests/golden/auth-5424.log", "/home/", "a working directory in sudo's record"),
 ];
 
 /// Rules and their cases name folders of the hosts that they are about.
 const RULES: &str = "engine/detection/rules/";
 
-/// Calls that touch the host, which `src` and `node/src/host` alone may make.
+/// Calls that touch the host, which only `src`, `io/host` and modules named `adapters` may make.
 const HOST: &[&str] = &[
     "Instant::now",
     "SystemTime::now",
@@ -66,8 +66,8 @@ const TOUCHES_HOST: &[(&str, &str)] = &[
     ("actors/src/losses.rs", "tokio's clock, which simulations pause"),
     ("actors/src/mailbox.rs", "tokio's clock, which simulations pause"),
     ("engine/detection/build.rs", "lists the rule files when it is built"),
-    ("store/src/file.rs", "opens, locks and replaces the database's file"),
-    ("store/src/journal.rs", "opens the journal's file"),
+    ("io/store/src/file.rs", "opens, locks and replaces the database's file"),
+    ("io/store/src/journal.rs", "opens the journal's file"),
     ("cluster/src/consensus/network.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/node.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/consensus/standing.rs", "tokio's clock, which simulations pause"),
@@ -83,9 +83,10 @@ const TOUCHES_HOST: &[(&str, &str)] = &[
     ("cluster/src/replication.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/replication/fold.rs", "tokio's clock, which simulations pause"),
     ("cluster/src/rpc.rs", "tokio's clock, which simulations pause"),
+    ("cluster/src/tcp.rs", "the TCP implementation of the transport"),
     ("cluster/src/testing.rs", "certificates are checked against the host's clock"),
     ("cluster/src/seldom.rs", "tokio's clock, which simulations pause"),
-    ("node/src/bench.rs", "a measurement paces its load by the clock"),
+    ("node/detect/src/bench.rs", "a measurement paces its load by the clock"),
     ("simulations/src/experiment/stop.rs", "reads how much memory is left, and how long it took"),
     ("simulations/src/in_process/clients.rs", "tokio's clock, which the world steps"),
     ("simulations/src/in_process/trust.rs", "certificates are believed by the host's clock"),
@@ -114,19 +115,6 @@ const HASHES: &[(&str, &str)] = &[
 
 fn told(wrong: &[String]) {
     assert!(wrong.is_empty(), "{wrong:#?}");
-}
-
-/// Not shipped: tests, examples and the tests of the house.
-fn is_test(path: &str) -> bool {
-    path.starts_with("tests/")
-        || path.contains("/tests/")
-        || path.contains("/examples/")
-        || path.ends_with("tests.rs")
-}
-
-/// The part of a file before its unit tests.
-fn shipped(text: &str) -> &str {
-    text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default()
 }
 
 #[test]
@@ -239,7 +227,10 @@ fn every_member_has_the_lints_of_the_workspace() {
 fn the_host_is_touched_in_its_place_alone() {
     let mut wrong = Vec::new();
     for (path, text) in sources() {
-        let may = path.starts_with("src/") || path.starts_with("node/src/host/") || is_test(&path);
+        let may = path.starts_with("src/")
+            || path.starts_with("io/host/")
+            || (path.starts_with("node/") && path.contains("/src/adapters/"))
+            || is_test(&path);
         let excused = TOUCHES_HOST.iter().any(|(p, _)| *p == path);
         let calls = HOST.iter().filter(|call| shipped(&text).contains(**call));
         match (may, excused) {

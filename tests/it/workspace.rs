@@ -99,3 +99,16 @@ impl Graph {
         seen.into_iter().map(|id| names[id]).collect()
     }
 }
+
+/// Not shipped: tests, examples and the tests of the house.
+pub fn is_test(path: &str) -> bool {
+    path.starts_with("tests/")
+        || path.contains("/tests/")
+        || path.contains("/examples/")
+        || path.ends_with("tests.rs")
+}
+
+/// The part of a file before its unit tests.
+pub fn shipped(text: &str) -> &str {
+    text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default()
+}

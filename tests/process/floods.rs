@@ -14,8 +14,7 @@ const CONN_HEADER: &str = "#separator \\x09\n#path\tconn\n\
 
 /// Returns a syslog line of sshd on `host`, `secs` after [`START`].
 pub fn sshd(secs: i64, host: &str, message: &str) -> String {
-    let time =
-        node::report::words::time(threat::Timestamp::from_micros((START + secs) * 1_000_000));
+    let time = text::time(threat::Timestamp::from_micros((START + secs) * 1_000_000));
     format!("<38>1 {time} {host} sshd 7 - - {message} port 4000 ssh2\n")
 }
 

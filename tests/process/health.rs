@@ -3,11 +3,11 @@
 use crate::cluster::{Up, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
 use crate::nodes::World;
-use node::host::cluster_files::{credentials, node_config, write_made};
-use node::host::files::read;
-use node::host::tcp::Tcp;
-use node::membership::{Identity, Links, accepted, authority};
-use node::renewal::Renewal;
+use admin::adapters::cluster_files::{credentials, node_config, write_made};
+use admin::renewal::Renewal;
+use cluster::tcp::Tcp;
+use host::files::read;
+use node::bootstrap::{Identity, Links, accepted, authority};
 use serde_json::{Value, json};
 use std::fs;
 use std::io::{BufRead as _, BufReader};

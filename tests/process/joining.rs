@@ -2,7 +2,7 @@
 
 use crate::cluster::{Up, ports, run, text, until};
 use crate::command::watchfire;
-use node::host::joining::Token;
+use admin::adapters::joining::Token;
 use serde_json::Value;
 use std::fs;
 use std::io::{BufRead as _, BufReader, Write as _};

@@ -4,11 +4,11 @@
 
 use crate::cluster::{Up, leader, ports, run, until};
 use crate::command::{signal, watchfire};
-use node::host::entropy::random;
-use node::membership::{
+use admin::operator;
+use host::entropy::random;
+use node::bootstrap::{
     Client, Command, ControlRequest, ControlResponse, Reply, Request, ask, ask_leader,
 };
-use node::operations::operator;
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
@@ -225,7 +225,7 @@ fn write_all(config: &Path, written: &Arc<Written>) {
     });
 }
 
-async fn write(links: &node::membership::Links, nodes: &[String], n: usize, written: &Written) {
+async fn write(links: &node::bootstrap::Links, nodes: &[String], n: usize, written: &Written) {
     let name = format!("client-{n}");
     let id = Client { opened: 0, nonce: random() };
     let mut sequence = 0;
@@ -251,7 +251,7 @@ async fn write(links: &node::membership::Links, nodes: &[String], n: usize, writ
 }
 
 /// What a majority knows of a flag.
-async fn read(links: &node::membership::Links, nodes: &[String], name: &str) -> String {
+async fn read(links: &node::bootstrap::Links, nodes: &[String], name: &str) -> String {
     loop {
         let asked = ControlRequest::Flags { linearizable: true };
         if let Ok(ControlResponse::Flags(_, flags)) =

@@ -26,7 +26,6 @@ pub mod incidents;
 pub mod judgement;
 pub mod labels;
 pub mod lineage;
-pub mod numbers;
 pub mod observed;
 pub mod quality;
 pub mod rules;

@@ -4,7 +4,7 @@
 use crate::block::Block;
 use crate::encoder::Encoder;
 use crate::features::words;
-use crate::numbers::{share, value};
+use text::{share, value};
 
 /// A row and the encoder that its encoded columns come from.
 #[derive(Clone, Copy, Debug)]

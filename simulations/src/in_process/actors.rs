@@ -135,7 +135,7 @@ impl InProcess {
 
     /// Tells in what supervision trees differ from the declared one.
     pub(super) fn look_at_trees(&self) {
-        let declared = node::assembly::declared(1, true);
+        let declared = pipeline::supervision_tree::declared(1, true);
         for host in &self.hosts {
             let Some(live) = directory(host).and_then(|all| all.tree("node")) else { continue };
             for difference in diff(&declared, &live) {

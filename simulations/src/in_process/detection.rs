@@ -25,12 +25,12 @@ use detection::features::FeatureBatch;
 use detection::rules::RuleSet;
 
 use cluster::topology::{ClusterView, cluster_view};
-use node::assembly::{EDGE, LEARNING, Parts};
-use node::datapath::{DataPath, Needs};
-use node::membership::services;
-use node::responding::{self, Responses};
-use node::traces::Traces;
-use node::{recorder, run};
+use datapath::traces::Traces;
+use datapath::{DataPath, Needs};
+use node::bootstrap::services;
+use pipeline::recorder;
+use pipeline::supervision_tree::{EDGE, LEARNING, Parts};
+use respond::Responses;
 use std::collections::BTreeMap;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
@@ -87,11 +87,11 @@ impl Detecting {
     fn edge(&self, member: &Member, clock: Arc<Virtual>) -> [Service; EDGE.len()] {
         let mut edge = EDGE.map(idle);
         if seen(&self.seen).plan.has(WorkloadKind::Responses) {
-            let responses = Responses::new(responding::Needs {
+            let responses = Responses::new(respond::Needs {
                 view: member.view(),
                 cluster: Arc::new(cluster_view(member)),
                 threats: Arc::clone(member.replication()),
-                changed: responding::Changed::new(1),
+                changed: respond::Changed::new(1),
                 losses: Default::default(),
                 outside: Arc::new(Actuators { at: self.at, seen: Arc::clone(&self.seen) }),
                 clock,
@@ -120,7 +120,7 @@ impl Detecting {
             shards: 1,
             rules: Arc::new(Fixed(self.rules)),
             budget: Budget::PerMillion(10.0),
-            patience: run::LIVE_PATIENCE,
+            patience: detect::LIVE_PATIENCE,
             sources,
             known,
             closes: true,

@@ -19,15 +19,14 @@ use cluster::coordinator::{Clock, TokioClock};
 use cluster::fabric::{Fabric, Silent};
 use cluster::member::{Me, Parts};
 use cluster::replication::{self, Query, Rank, Record};
+use datapath::DataPath;
 use detection::bundle::Bundle;
 use detection::rules::RuleSet;
-use node::datapath::DataPath;
 use std::collections::BTreeMap;
 use std::sync::atomic::{AtomicI64, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
-use threat::Timestamp;
-use threat::lock;
+use threat::{Timestamp, lock};
 use tokio::runtime::{Builder, Runtime};
 use tokio::time::{advance, sleep};
 

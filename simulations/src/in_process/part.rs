@@ -7,7 +7,7 @@ use cluster::coordinator::Ownership;
 use cluster::fabric::Fabric;
 use cluster::member::{self, Me, Member, Parts, View};
 use cluster::replication::Replication;
-use node::datapath::DataPath;
+use datapath::DataPath;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::Duration;

@@ -24,7 +24,7 @@ pub async fn order(
 
 /// Has a command done; whether it was.
 pub async fn propose(fabric: &Fabric, addresses: &[String], command: Command) -> bool {
-    let nonce = node::host::entropy::random();
+    let nonce = host::entropy::random();
     let client = Client { opened: 0, nonce };
     let request = Request { client, sequence: 1, command };
     let asked = ControlRequest::Propose(Box::new(request));

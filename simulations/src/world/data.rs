@@ -1,5 +1,5 @@
 //! The way of events: a node takes a batch in, hands each event to the owner of its entity, the
-//! owner judges it, writes the verdict down, has copies placed and answers. As `node::datapath`
+//! owner judges it, writes the verdict down, has copies placed and answers. As `datapath`
 //! does it.
 
 use super::consensus::Asker;

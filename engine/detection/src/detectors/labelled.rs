@@ -14,10 +14,10 @@
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
 use crate::encoder::{ln_from_one, signed_log};
-use crate::numbers::{share, value};
 use crate::observed::Observed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use text::{share, value};
 use threat::entropy::Rng;
 use threat::{DetectorKind, codec};
 

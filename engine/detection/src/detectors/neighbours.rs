@@ -7,10 +7,10 @@
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
-use crate::numbers::value;
 use crate::observed::Observed;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use text::value;
 use threat::DetectorKind;
 use threat::codec;
 use threat::entropy::Rng;

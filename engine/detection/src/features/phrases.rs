@@ -2,8 +2,8 @@
 
 use super::tokens::{parts, values};
 use crate::block::Token;
-use crate::numbers::{list, number};
 use crate::schema::Schema;
+use text::{list, number};
 
 /// Stands for a token's last part where events differ in it.
 const DIFFERENT: Token = Token::MAX;

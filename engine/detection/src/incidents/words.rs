@@ -1,9 +1,9 @@
 //! The text of an incident: its title and advice; and its rank in the list.
 
 use super::{Family, Group, Key, target_host};
-use crate::numbers::number;
 use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
+use text::number;
 use threat::entity::Entity;
 use threat::{Host, Incident, Severity, Text, Threat, ThreatClass};
 

@@ -16,7 +16,6 @@ mod tests;
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
-use crate::numbers::{one_in, share};
 use crate::observed::Observed;
 use crate::schema::Schema;
 use density::Density;
@@ -24,6 +23,7 @@ use mixture::{Mixture, Statistics};
 use ndarray::ArrayView1;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
+use text::{one_in, share};
 use threat::{DetectorKind, codec};
 
 /// The catalogue's line.

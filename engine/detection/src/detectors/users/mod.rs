@@ -30,13 +30,13 @@ use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train}
 use crate::encoder::ln_from_one;
 use crate::features::habits::HABIT_DAYS;
 use crate::features::phrases::events;
-use crate::numbers::{number, value};
 use crate::observed::Observed;
 use columns::{Columns, Kind};
 use profile::{Counts, Profile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::sync::Arc;
+use text::{number, value};
 use threat::{DetectorKind, codec};
 
 /// The catalogue's line.

@@ -1,0 +1,99 @@
+//! The common configuration of HTTP clients.
+
+use crate::address::Allowed;
+use rustls_native_certs::load_native_certs;
+use std::sync::Arc;
+use std::time::Duration;
+use ureq::config::Config;
+use ureq::config::ConfigBuilder;
+use ureq::http::Uri;
+use ureq::tls::{Certificate, RootCerts, TlsConfig, TlsProvider};
+use ureq::typestate::AgentScope;
+use ureq::unversioned::resolver::{DefaultResolver, ResolvedSocketAddrs, Resolver};
+use ureq::unversioned::transport::{DefaultConnector, NextTimeout};
+
+/// Starts the configuration of a client that follows no redirects and returns error statuses as
+/// responses.
+pub fn client(timeout: Duration) -> ConfigBuilder<AgentScope> {
+    ureq::Agent::config_builder()
+        .max_redirects(0)
+        .http_status_as_error(false)
+        .timeout_global(Some(timeout))
+        .user_agent("watchfire")
+}
+
+/// Loads the root certificates that this machine trusts.
+pub fn roots() -> Vec<Certificate<'static>> {
+    load_native_certs().certs.iter().map(|root| Certificate::from_der(root).to_owned()).collect()
+}
+
+/// Returns a TLS configuration that trusts `roots`.
+pub fn tls(roots: Vec<Certificate<'static>>) -> TlsConfig {
+    TlsConfig::builder()
+        .provider(TlsProvider::Rustls)
+        .unversioned_rustls_crypto_provider(Arc::new(rustls::crypto::ring::default_provider()))
+        .root_certs(RootCerts::Specific(Arc::new(roots)))
+        .build()
+}
+
+/// Whether an address may be asked: by https, or without on this machine.
+pub fn is_safe(address: &str) -> bool {
+    let uri = address.parse::<Uri>();
+    let is_https = uri.is_ok_and(|uri| uri.scheme_str() == Some("https") && uri.host().is_some());
+    is_https || is_local(address)
+}
+
+/// Whether an address is asked on this machine, without TLS.
+pub fn is_local(address: &str) -> bool {
+    let Ok(uri) = address.parse::<Uri>() else { return false };
+    let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
+    let is_loopback = host.parse::<std::net::IpAddr>().is_ok_and(|ip| ip.is_loopback());
+    uri.scheme_str() == Some("http") && (is_loopback || host == "localhost")
+}
+
+/// Speaks to what these addresses allow.
+pub fn guarded_client(allowed: Allowed, timeout: Duration) -> ureq::Agent {
+    let config = client(timeout)
+        .max_redirects_will_error(false)
+        // What a proxy resolves cannot be looked at.
+        .proxy(None)
+        .tls_config(tls(roots()))
+        .build();
+    ureq::Agent::with_parts(config, DefaultConnector::default(), Guarded(allowed))
+}
+
+/// Finds addresses, and refuses those that a target may not have: the connection is made to what
+/// was looked at.
+#[derive(Debug)]
+struct Guarded(Allowed);
+
+impl Resolver for Guarded {
+    fn resolve(
+        &self,
+        uri: &Uri,
+        config: &Config,
+        timeout: NextTimeout,
+    ) -> Result<ResolvedSocketAddrs, ureq::Error> {
+        let found = DefaultResolver::default().resolve(uri, config, timeout)?;
+        for address in found.iter() {
+            let refused = |reason| ureq::Error::Io(std::io::Error::other(reason));
+            self.0.check(address.ip()).map_err(refused)?;
+        }
+        Ok(found)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn others_than_this_machine_are_asked_by_https_alone() {
+        for address in ["https://login.example.com/a", "http://127.0.0.1:80", "http://[::1]:80"] {
+            assert!(is_safe(address), "{address}");
+        }
+        for address in ["http://login.example.com", "http://127.0.0.1.example.com", "a", "/a", ""] {
+            assert!(!is_safe(address), "{address}");
+        }
+    }
+}

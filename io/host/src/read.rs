@@ -1,0 +1,349 @@
+//! Text of a file, a pipe or standard input, whatever it is packed in.
+//!
+//! There are no lines here: a chunk may end anywhere. What is good before an error is given out
+//! before the error.
+
+use super::siblings::{END_BYTES, Mark};
+use super::walk::Place;
+use std::fs::File;
+use std::io::{self, Read, Seek, SeekFrom};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicU64, Ordering};
+use unpacking::{Damage, Error as Refusal, Packing, Source, Unpacked};
+
+/// Bytes asked for at once: large enough that system calls cost nothing beside decoding, small
+/// enough to stay in the second-level cache on its way.
+pub const CHUNK_BYTES: usize = 128 << 10;
+
+/// Why bytes cannot be had.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The host says no.
+    #[error("{name}: {source}")]
+    Io {
+        /// The file.
+        name: String,
+        /// What the host said.
+        source: io::Error,
+    },
+    /// Not a kind of file that we read.
+    #[error("{name}: {why}")]
+    Unsupported {
+        /// The file.
+        name: String,
+        /// What it is, and what to do.
+        why: &'static str,
+    },
+    /// Packed data end too early or are damaged. Everything before it was given out.
+    #[error("{name}: {damage} at byte {packed} (byte {unpacked} unpacked)")]
+    Damaged {
+        /// The file.
+        name: String,
+        /// What is wrong with which packing.
+        damage: Damage,
+        /// Packed bytes that were consumed.
+        packed: u64,
+        /// Unpacked bytes that were given out.
+        unpacked: u64,
+    },
+}
+
+/// Counts what passes, readable from elsewhere.
+struct Counted<R> {
+    inner: R,
+    count: Arc<AtomicU64>,
+}
+
+impl<R: Read> Read for Counted<R> {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        let n = self.inner.read(buf)?;
+        self.count.fetch_add(n as u64, Ordering::Relaxed);
+        Ok(n)
+    }
+}
+
+impl<R: Seek> Seek for Counted<R> {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        self.inner.seek(to)
+    }
+}
+
+/// For what reads to the end and needs no place to go on from.
+impl Read for ByteSource {
+    fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+        let read = if self.seen.is_empty() {
+            self.text.read(buf)?
+        } else {
+            let read = self.seen.as_slice().read(buf)?;
+            self.seen.drain(..read);
+            read
+        };
+        self.produced += read as u64;
+        Ok(read)
+    }
+}
+
+/// The text of one input, from its beginning.
+pub struct ByteSource {
+    name: String,
+    text: Unpacked,
+    /// What was looked at and not given out yet.
+    seen: Vec<u8>,
+    consumed: Arc<AtomicU64>,
+    produced: u64,
+}
+
+impl ByteSource {
+    /// Opens a place and looks at its first bytes.
+    ///
+    /// # Errors
+    /// [`Error::Io`] when it cannot be opened, [`Error::Unsupported`] for what is no text log.
+    pub fn open(place: &Place) -> Result<Self, Error> {
+        let name = place.to_string();
+        let Place::File(path) = place else { return Self::new(name, io::stdin()) };
+        let opened = File::open(path).and_then(|file| Ok((file.metadata()?.is_file(), file)));
+        match opened {
+            Ok((true, file)) => Self::unpack(name, file, |file| Source::File(Box::new(file))),
+            Ok((false, pipe)) => Self::new(name, pipe),
+            Err(source) => Err(Error::Io { name, source }),
+        }
+    }
+
+    /// From any reader.
+    pub fn new(name: String, reader: impl Read + Send + 'static) -> Result<Self, Error> {
+        Self::unpack(name, reader, |reader| Source::Stream(Box::new(reader)))
+    }
+
+    fn unpack<R>(
+        name: String,
+        inner: R,
+        source: impl FnOnce(Counted<R>) -> Source,
+    ) -> Result<Self, Error> {
+        let consumed = Arc::new(AtomicU64::new(0));
+        let counted = Counted { inner, count: Arc::clone(&consumed) };
+        match Unpacked::new(source(counted)) {
+            Ok(text) => Ok(Self { name, text, seen: Vec::new(), consumed, produced: 0 }),
+            Err(Refusal::Unsupported(why)) => Err(Error::Unsupported { name, why }),
+            Err(Refusal::Io(source)) => {
+                Err(explain(name, source, consumed.load(Ordering::Relaxed), 0))
+            }
+        }
+    }
+
+    /// Appends at most [`CHUNK_BYTES`] to `out`; 0 at the end. A pipe gives what it has.
+    ///
+    /// # Errors
+    /// Only after everything good before the error was given out; there is nothing after it.
+    pub fn read_chunk(&mut self, out: &mut Vec<u8>) -> Result<usize, Error> {
+        let before = out.len();
+        out.resize(before + CHUNK_BYTES, 0);
+        let read = loop {
+            match self.read(&mut out[before..]) {
+                Err(e) if e.kind() == io::ErrorKind::Interrupted => {}
+                other => break other,
+            }
+        };
+        out.truncate(before + *read.as_ref().unwrap_or(&0));
+        read.map_err(|source| self.explain(source))
+    }
+
+    /// The next bytes, which are given out again: at least so many, or fewer at the end.
+    ///
+    /// # Errors
+    /// As [`ByteSource::read_chunk`].
+    pub fn peek(&mut self, bytes: usize) -> Result<&[u8], Error> {
+        while self.seen.len() < bytes {
+            let before = self.seen.len();
+            self.seen.resize(before + CHUNK_BYTES, 0);
+            let read = self.text.read(&mut self.seen[before..]);
+            self.seen.truncate(before + *read.as_ref().unwrap_or(&0));
+            match read {
+                Ok(0) => break,
+                Err(e) if e.kind() != io::ErrorKind::Interrupted => return Err(self.explain(e)),
+                _ => {}
+            }
+        }
+        Ok(&self.seen)
+    }
+
+    /// Passes over the first bytes, as when going on after a restart. False if there are not so
+    /// many.
+    pub fn skip(&mut self, bytes: u64) -> Result<bool, Error> {
+        let skipped = io::copy(&mut self.by_ref().take(bytes), &mut io::sink());
+        Ok(skipped.map_err(|e| self.explain(e))? == bytes)
+    }
+
+    /// Passes over the first `offset` bytes, and marks the last of them. `None` if there are not so
+    /// many, or if they do not end with those that are marked.
+    pub fn pass(&mut self, offset: u64, tail: Mark) -> Result<Option<Mark>, Error> {
+        let (length, mut bytes) = (offset.min(END_BYTES as u64), Vec::new());
+        if !self.skip(offset - length)? {
+            return Ok(None);
+        }
+        self.by_ref().take(length).read_to_end(&mut bytes).map_err(|e| self.explain(e))?;
+        let same = bytes.len() as u64 == length && tail.ends(&bytes);
+        Ok(same.then(|| Mark::of(&bytes)))
+    }
+
+    fn explain(&self, source: io::Error) -> Error {
+        explain(self.name.clone(), source, self.consumed(), self.produced)
+    }
+
+    /// How the bytes are packed.
+    pub const fn packing(&self) -> Packing {
+        self.text.packing()
+    }
+
+    /// What was left out or passed over so far, and why, a sentence each.
+    pub fn problems(&self) -> Vec<String> {
+        self.text.problems()
+    }
+
+    /// Bytes taken from the host so far, packed if the source is: compare with
+    /// [`Input::size`](super::walk::Input::size) for progress.
+    pub fn consumed(&self) -> u64 {
+        self.consumed.load(Ordering::Relaxed)
+    }
+
+    /// Unpacked bytes given out so far: the offset of the next one.
+    pub const fn offset(&self) -> u64 {
+        self.produced
+    }
+}
+
+fn explain(name: String, source: io::Error, packed: u64, unpacked: u64) -> Error {
+    match Damage::of(&source) {
+        Some(damage) => Error::Damaged { name, damage, packed, unpacked },
+        None => Error::Io { name, source },
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use flate2::{Compression, write::GzEncoder};
+    use std::io::{Cursor, Write};
+
+    fn gzip(bytes: &[u8]) -> Vec<u8> {
+        let mut e = GzEncoder::new(Vec::new(), Compression::default());
+        e.write_all(bytes).unwrap();
+        e.finish().unwrap()
+    }
+
+    fn lines(n: usize) -> Vec<u8> {
+        (0..n).flat_map(|i| format!("{i}\trecord {}\n", i * i).into_bytes()).collect()
+    }
+
+    /// All good bytes, and the error after them.
+    fn drain(bytes: Vec<u8>) -> (Vec<u8>, Option<Error>) {
+        let mut s = ByteSource::new("t".into(), Cursor::new(bytes)).unwrap();
+        let mut out = Vec::new();
+        loop {
+            match s.read_chunk(&mut out) {
+                Ok(0) => return (out, None),
+                Ok(_) => assert_eq!(s.offset(), out.len() as u64),
+                Err(e) => return (out, Some(e)),
+            }
+        }
+    }
+
+    #[test]
+    fn plain_and_gzip_of_several_members_give_the_same_bytes() {
+        let text = lines(60_000);
+        assert!(text.len() > 4 * CHUNK_BYTES);
+        let (a, b) = text.split_at(text.len() / 3);
+        let members = [gzip(a), gzip(b""), gzip(b)].concat();
+        for bytes in [text.clone(), gzip(&text), members] {
+            let (out, error) = drain(bytes);
+            assert!(error.is_none(), "{error:?}");
+            assert_eq!(out, text);
+        }
+        assert_eq!(drain(Vec::new()).0, b"");
+        assert_eq!(drain(gzip(b"")).0, b"");
+    }
+
+    #[test]
+    fn a_cut_gzip_gives_what_is_good_and_then_the_position() {
+        let text = lines(60_000);
+        let packed = gzip(&text);
+        let cut = packed.len() * 2 / 3;
+        let (out, error) = drain(packed[..cut].to_vec());
+        assert!(out.len() > text.len() / 2 && text.starts_with(&out));
+        let Some(Error::Damaged { damage, packed: at, unpacked, .. }) = error else {
+            panic!("{error:?}")
+        };
+        assert_eq!((damage.what, at, unpacked), ("cut off", cut as u64, out.len() as u64));
+        // Cut inside of the trailer: all is good, and still it is told.
+        assert_eq!(drain(packed[..packed.len() - 3].to_vec()).0, text);
+    }
+
+    #[test]
+    fn a_gzip_may_be_cut_anywhere() {
+        let text = lines(100);
+        let packed = gzip(&text);
+        for cut in 3..packed.len() {
+            let (out, error) = drain(packed[..cut].to_vec());
+            assert!(text.starts_with(&out), "cut at {cut}");
+            assert!(error.is_some(), "cut at {cut}");
+        }
+    }
+
+    #[test]
+    fn damage_and_what_follows_the_last_member_are_told() {
+        let text = lines(20_000);
+        let mut packed = gzip(&text);
+        let n = packed.len();
+        packed[n - 6] ^= 1;
+        let (out, error) = drain(packed);
+        assert_eq!(out, text);
+        assert!(error.unwrap().to_string().contains("damaged"));
+        let (out, error) = drain([gzip(&text), b"rest of something".to_vec()].concat());
+        assert_eq!(out, text);
+        assert!(error.is_some());
+    }
+
+    #[test]
+    fn progress_is_in_packed_bytes_and_skipping_in_unpacked() {
+        let text = lines(50_000);
+        let packed = gzip(&text);
+        let total = packed.len() as u64;
+        let mut s = ByteSource::new("t".into(), Cursor::new(packed)).unwrap();
+        assert_eq!(s.packing(), Packing::Gzip);
+        assert!(s.skip(1_000).unwrap());
+        let mut out = Vec::new();
+        while s.read_chunk(&mut out).unwrap() > 0 {}
+        assert_eq!(out, &text[1_000..]);
+        assert_eq!((s.consumed(), s.offset()), (total, text.len() as u64));
+        assert!(!s.skip(1).unwrap());
+    }
+
+    #[test]
+    fn what_is_inside_of_a_gzip_is_looked_at_too() {
+        let why = |bytes: Vec<u8>| match ByteSource::new("t".into(), Cursor::new(bytes)) {
+            Err(e) => e.to_string(),
+            Ok(_) => String::new(),
+        };
+        assert!(why(gzip(b"\xd4\xc3\xb2\xa1\x02\0\x04\0")).contains("packet capture"));
+        assert!(why(gzip(&gzip(b"text"))).contains("twice"));
+        assert!(why(b"\x04\x22\x4d\x18 rest".to_vec()).contains("decompress it first"));
+    }
+
+    /// A pipe that hands out its line and then waits for ever.
+    struct Slow(Option<&'static [u8]>);
+
+    impl Read for Slow {
+        fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
+            let bytes = self.0.take().expect("a line must not wait for the next one");
+            buf[..bytes.len()].copy_from_slice(bytes);
+            Ok(bytes.len())
+        }
+    }
+
+    #[test]
+    fn a_pipe_gives_what_it_has() {
+        let mut s = ByteSource::new("-".into(), Slow(Some(b"one whole line\n"))).unwrap();
+        let mut out = Vec::new();
+        assert_eq!(s.read_chunk(&mut out).unwrap(), 15);
+        assert_eq!(out, b"one whole line\n");
+    }
+}

@@ -1,0 +1,337 @@
+//! The files that a followed log was rotated into, and how to know one again.
+//!
+//! Names are those of logrotate (`conn.log.1`, `conn.log-20250101`, either with `.gz` and the like)
+//! and Zeek (`conn.2025-01-01-00-00-00.log`). A file is known by its first and last bytes and by
+//! its inode, since inodes are used again and copies have others.
+
+use super::read::ByteSource;
+use super::walk::Place;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+use std::ffi::OsStr;
+use std::fs::{self, File, Metadata};
+use std::io;
+use std::os::unix::fs::{FileExt, MetadataExt};
+use std::path::{Path, PathBuf};
+
+/// Bytes at a file's beginning that tell it from another: beyond the header lines of most logs.
+pub const HEAD_BYTES: usize = 1_024;
+
+/// Bytes before the position of a log that was sent: whole lines, also of wide tables whose last
+/// columns are always the same.
+pub const END_BYTES: usize = 4 << 10;
+
+/// As far as the header line of a table is followed to tell its file from another.
+pub const BEGINNING_BYTES: usize = 64 << 10;
+
+/// Bytes before a position that tell whether it is the same position: a line or two.
+pub(crate) const TAIL_BYTES: usize = 256;
+
+/// Files of a folder that are looked at; a folder with more is no log folder.
+const FOLDER_FILES: usize = 20_000;
+
+/// What rotation adds to the name of a log that it packs.
+const PACKED: [&str; 4] = ["gz", "zst", "xz", "bz2"];
+
+/// The hash of some bytes of a file.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mark {
+    /// How many bytes; 0 marks nothing.
+    pub len: u32,
+    /// First half of their BLAKE3.
+    pub hash: [u8; 16],
+}
+
+impl Mark {
+    /// Marks these bytes.
+    pub fn of(bytes: &[u8]) -> Self {
+        let mut hash = [0; 16];
+        hash.copy_from_slice(&blake3::hash(bytes).as_bytes()[..16]);
+        Self { len: bytes.len() as u32, hash }
+    }
+
+    /// Marks the end of these bytes.
+    pub fn of_end(bytes: &[u8]) -> Self {
+        Self::of(&bytes[bytes.len().saturating_sub(END_BYTES)..])
+    }
+
+    /// Whether bytes end with those that are marked.
+    pub(crate) fn ends(&self, bytes: &[u8]) -> bool {
+        let start = bytes.len().checked_sub(self.len as usize);
+        self.len == 0 || start.is_some_and(|start| Self::of(&bytes[start..]) == *self)
+    }
+
+    /// Whether bytes begin with those that are marked.
+    pub fn begins(&self, bytes: &[u8]) -> bool {
+        let head = bytes.get(..self.len as usize);
+        self.len == 0 || head.is_some_and(|head| Self::of(head) == *self)
+    }
+}
+
+/// What tells a log from others by its first bytes: a kilobyte, or two lines where these are
+/// longer. The header line of a table may be, and is the same every day.
+pub fn beginning(bytes: &[u8]) -> &[u8] {
+    let bytes = &bytes[..bytes.len().min(BEGINNING_BYTES)];
+    let mut ends = bytes.iter().enumerate().filter(|(_, byte)| **byte == b'\n');
+    let lines = ends.nth(1).map_or(bytes.len(), |(end, _)| end + 1);
+    &bytes[..lines.max(HEAD_BYTES).min(bytes.len())]
+}
+
+/// Device and inode.
+pub(crate) type FileId = (u64, u64);
+
+pub fn id(meta: &Metadata) -> FileId {
+    (meta.dev(), meta.ino())
+}
+
+/// Modification time in nanoseconds since the epoch.
+pub(crate) fn modified(meta: &Metadata) -> i64 {
+    meta.mtime().saturating_mul(1_000_000_000).saturating_add(meta.mtime_nsec())
+}
+
+/// A file that the log was, or is.
+#[derive(Clone, Debug)]
+pub struct Sibling {
+    pub path: PathBuf,
+    pub id: FileId,
+    pub modified: i64,
+    pub packed: bool,
+}
+
+impl Sibling {
+    /// The file at `path`; `None` when there is none.
+    pub fn at(path: &Path) -> io::Result<Option<Self>> {
+        match fs::metadata(path) {
+            Ok(meta) if meta.is_file() => Ok(Some(Self {
+                path: path.to_owned(),
+                id: id(&meta),
+                modified: modified(&meta),
+                packed: path
+                    .extension()
+                    .is_some_and(|end| PACKED.iter().any(|packed| end == *packed)),
+            })),
+            Ok(_) => Ok(None),
+            Err(e) if e.kind() == io::ErrorKind::NotFound => Ok(None),
+            Err(e) => Err(e),
+        }
+    }
+
+    /// Whether its content is what was read before: the same beginning, at least `offset` bytes,
+    /// and the same bytes before `offset`.
+    pub fn holds(&self, head: Mark, tail: Mark, offset: u64) -> bool {
+        let tail_bytes = offset.min(END_BYTES as u64);
+        if head.len as usize > BEGINNING_BYTES || u64::from(tail.len) > tail_bytes {
+            // No position of ours.
+            return false;
+        }
+        if self.packed {
+            return self.packed_holds(head, tail, offset);
+        }
+        let Ok(file) = File::open(&self.path) else { return false };
+        let marked = |mark: Mark, at: u64| {
+            let mut bytes = vec![0; mark.len as usize];
+            file.read_exact_at(&mut bytes, at).is_ok() && Mark::of(&bytes) == mark
+        };
+        file.metadata().is_ok_and(|m| m.len() >= offset)
+            && (head.len == 0 || marked(head, 0))
+            && (tail.len == 0 || marked(tail, offset - u64::from(tail.len)))
+    }
+
+    /// As [`Sibling::holds`], of what was packed since.
+    fn packed_holds(&self, head: Mark, tail: Mark, offset: u64) -> bool {
+        let opened = ByteSource::open(&Place::File(self.path.clone()));
+        opened.is_ok_and(|mut source| {
+            let begins = source.peek(head.len as usize).is_ok_and(|bytes| head.begins(bytes));
+            begins && matches!(source.pass(offset, tail), Ok(Some(_)))
+        })
+    }
+}
+
+/// A name without what packing added to it.
+fn unpacked(name: &str) -> &str {
+    name.rsplit_once('.').filter(|(_, end)| PACKED.contains(end)).map_or(name, |(inner, _)| inner)
+}
+
+/// What stands between the parts of a rotated name: digits and what dates are written with.
+fn stamp<'a>(name: &'a str, log: &str) -> Option<&'a str> {
+    let inner = unpacked(name);
+    let after = inner.strip_prefix(log).or_else(|| {
+        let (stem, extension) = log.rsplit_once('.')?;
+        inner.strip_prefix(stem)?.strip_suffix(extension)?.strip_suffix('.')
+    })?;
+    let stamp = after.strip_prefix(['.', '-', '_'])?;
+    let date = |c: char| c.is_ascii_digit() || "-._:TZ+".contains(c);
+    (stamp.starts_with(|c: char| c.is_ascii_digit()) && stamp.chars().all(date)).then_some(stamp)
+}
+
+/// Names of logs that a file of this name may have been rotated out of. Between a name and its
+/// extension only dates count: numbers there tell logs of several processes apart.
+fn logs(name: &str) -> impl Iterator<Item = String> {
+    let inner = unpacked(name);
+    let extension = inner.rsplit_once('.').map_or("", |(_, extension)| extension);
+    let stems = inner.match_indices(['.', '-', '_']).map(|(at, _)| &inner[..at]);
+    let all = stems.flat_map(move |stem| [stem.to_owned(), format!("{stem}.{extension}")]);
+    all.filter(move |log| {
+        stamp(name, log).is_some_and(|stamp| name.starts_with(log) || number(stamp).is_none())
+    })
+}
+
+/// Whether the log of one of these names was rotated into a file.
+pub fn is_rotated(file: &Path, all: &BTreeSet<PathBuf>) -> bool {
+    let name = file.file_name().and_then(OsStr::to_str);
+    name.is_some_and(|name| logs(name).any(|log| all.contains(&file.with_file_name(log))))
+}
+
+/// Whether one log may have had both names, one after the other.
+pub fn same_log(one: &str, other: &str) -> bool {
+    let is = |log: &str| log == other || stamp(other, log).is_some();
+    is(one) || logs(one).any(|log| is(&log))
+}
+
+/// The rotation number of `conn.log.3`; a date is longer.
+fn number(stamp: &str) -> Option<u32> {
+    if stamp.len() <= 5 { stamp.parse().ok() } else { None }
+}
+
+/// The files that `log` was rotated into, oldest first, without `log` itself. Of one that lies
+/// there packed and unpacked (packing is under way) only the unpacked one.
+pub(crate) fn rotated(log: &Path) -> io::Result<Vec<Sibling>> {
+    let (Some(name), Some(folder)) = (log.file_name().and_then(OsStr::to_str), folder(log)) else {
+        return Ok(Vec::new());
+    };
+    let mut found: Vec<(Option<u32>, String, Sibling)> = Vec::new();
+    for entry in fs::read_dir(folder)?.take(FOLDER_FILES) {
+        let path = entry?.path();
+        let Some(stamp) = path.file_name().and_then(OsStr::to_str).and_then(|n| stamp(n, name))
+        else {
+            continue;
+        };
+        // A file that vanishes while the folder is read is no sibling.
+        if let Ok(Some(sibling)) = Sibling::at(&path) {
+            found.push((number(stamp), stamp.to_owned(), sibling));
+        }
+    }
+    let plain: Vec<PathBuf> =
+        found.iter().filter(|(.., s)| !s.packed).map(|(.., s)| s.path.clone()).collect();
+    found.retain(|(.., s)| !s.packed || !plain.contains(&s.path.with_extension("")));
+    if found.iter().all(|(n, ..)| n.is_some()) {
+        found.sort_by_key(|(number, ..)| std::cmp::Reverse(*number));
+    } else {
+        found.sort_by(|a, b| (a.2.modified, &a.1).cmp(&(b.2.modified, &b.1)));
+    }
+    Ok(found.into_iter().map(|(.., s)| s).collect())
+}
+
+/// A file of the log's folder by its inode, whatever its name.
+pub(crate) fn by_id(log: &Path, wanted: FileId) -> io::Result<Option<Sibling>> {
+    let Some(folder) = folder(log) else { return Ok(None) };
+    for entry in fs::read_dir(folder)?.take(FOLDER_FILES) {
+        let entry = entry?;
+        if entry.metadata().is_ok_and(|m| id(&m) == wanted) {
+            return Sibling::at(&entry.path());
+        }
+    }
+    Ok(None)
+}
+
+/// A log whose folder is not there yet has no files.
+pub(crate) fn missing_folder<T: Default>(e: io::Error) -> io::Result<T> {
+    if e.kind() == io::ErrorKind::NotFound { Ok(T::default()) } else { Err(e) }
+}
+
+fn folder(log: &Path) -> Option<&Path> {
+    log.parent().map(|p| if p.as_os_str().is_empty() { Path::new(".") } else { p })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn rotated_names_are_known() {
+        for name in [
+            "conn.log.1",
+            "conn.log.12.gz",
+            "conn.log-20250101",
+            "conn.log-20250101.gz",
+            "conn.log-20250101.xz",
+            "conn.log_2025-01-01T10:00:00Z",
+            "conn.2025-01-01-00-00-00.log",
+            "conn.2025-01-01-00-00-00.log.gz",
+        ] {
+            assert!(stamp(name, "conn.log").is_some(), "{name}");
+        }
+        for name in [
+            "conn.log",
+            "conn.log.bak",
+            "conn.log.1.tmp",
+            "conn.log.swp",
+            "conn.log.gz",
+            "dns.log.1",
+            "conn.summary.log",
+            "conn-old.log",
+        ] {
+            assert!(stamp(name, "conn.log").is_none(), "{name}");
+        }
+    }
+
+    #[test]
+    fn a_log_is_known_among_the_files_that_it_was_rotated_into() {
+        let names = [
+            "a/conn.log",
+            "a/conn.log.1",
+            "a/conn.log.2.gz",
+            "a/conn.2025-01-01-00-00-00.log.gz",
+            "a/syslog",
+            "a/syslog-20250101",
+            "a/dns.log.1",
+            "b/conn.log.1",
+            "b/worker.log",
+            "b/worker-1.log",
+        ];
+        let all: BTreeSet<PathBuf> = names.iter().map(PathBuf::from).collect();
+        let left = names.into_iter().filter(|name| !is_rotated(Path::new(name), &all));
+        let live = ["a/conn.log", "a/syslog", "a/dns.log.1"].into_iter();
+        assert!(live.chain(["b/conn.log.1", "b/worker.log", "b/worker-1.log"]).eq(left));
+        for (one, other, same) in [
+            ("auth.log", "auth.log.1", true),
+            ("auth.log.1", "auth.log.2.gz", true),
+            ("auth.log.2", "auth.log", true),
+            ("auth.log.1", "dns.log.1", false),
+            ("a.csv", "b.csv", false),
+        ] {
+            assert_eq!(same_log(one, other), same, "{one} {other}");
+        }
+    }
+
+    #[test]
+    fn numbers_go_down_with_time_and_dates_up() {
+        let dir = tempfile::tempdir().unwrap();
+        let log = dir.path().join("conn.log");
+        let write = |n: &str| fs::write(dir.path().join(n), n).unwrap();
+        let names = || -> Vec<String> {
+            let siblings = rotated(&log).unwrap();
+            siblings.iter().map(|s| s.path.file_name().unwrap().to_str().unwrap().into()).collect()
+        };
+        for n in ["conn.log", "conn.log.1", "conn.log.10.gz", "conn.log.2", "conn.log.2.gz"] {
+            write(n);
+        }
+        assert_eq!(names(), ["conn.log.10.gz", "conn.log.2", "conn.log.1"]);
+        for n in ["conn.log.1", "conn.log.10.gz", "conn.log.2", "conn.log.2.gz"] {
+            fs::remove_file(dir.path().join(n)).unwrap();
+        }
+        for (i, n) in
+            ["conn.log-20250101", "conn.log-20250102", "conn.log-20250103"].iter().enumerate()
+        {
+            write(n);
+            let time = std::time::UNIX_EPOCH + std::time::Duration::from_secs(1_000 + i as u64);
+            File::options()
+                .append(true)
+                .open(dir.path().join(n))
+                .unwrap()
+                .set_modified(time)
+                .unwrap();
+        }
+        assert_eq!(names(), ["conn.log-20250101", "conn.log-20250102", "conn.log-20250103"]);
+    }
+}

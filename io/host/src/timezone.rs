@@ -1,0 +1,103 @@
+//! The time zone of log timestamps that name none.
+
+use crate::clock::zone_rules;
+use jiff::tz::{Offset, TimeZone};
+use serde::{Deserialize, Serialize};
+use std::str::FromStr;
+use threat::Timestamp;
+
+/// A fixed offset such as `-05:00`, or an IANA zone such as `America/New_York`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
+pub struct Timezone {
+    name: String,
+    rules: TimeZone,
+}
+
+impl Timezone {
+    /// Returns the seconds east of UTC at `time`.
+    pub fn offset_at(&self, time: Timestamp) -> i32 {
+        let time = jiff::Timestamp::from_microsecond(time.micros()).unwrap_or_default();
+        self.rules.to_offset(time).seconds()
+    }
+}
+
+impl Default for Timezone {
+    fn default() -> Self {
+        Self { name: "UTC".into(), rules: TimeZone::UTC }
+    }
+}
+
+impl FromStr for Timezone {
+    type Err = String;
+
+    fn from_str(name: &str) -> Result<Self, String> {
+        let fixed = parse_offset(name).and_then(|seconds| Offset::from_seconds(seconds).ok());
+        let rules = fixed.map(TimeZone::fixed).or_else(|| zone_rules(name)).ok_or_else(|| {
+            format!(
+                "unknown time zone {name:?}: use an offset such as -05:00, or a name such as \
+                 America/New_York (names need the tzdata package)"
+            )
+        })?;
+        Ok(Self { name: name.to_owned(), rules })
+    }
+}
+
+impl TryFrom<String> for Timezone {
+    type Error = String;
+
+    fn try_from(name: String) -> Result<Self, String> {
+        name.parse()
+    }
+}
+
+impl From<Timezone> for String {
+    fn from(zone: Timezone) -> Self {
+        zone.name
+    }
+}
+
+/// Parses `+02:00`, `-0500`, `+2`, `Z` or `UTC` into seconds east of UTC.
+pub fn parse_offset(text: &str) -> Option<i32> {
+    if matches!(text, "Z" | "z" | "UTC") {
+        return Some(0);
+    }
+    let (sign, rest) = match text.split_at_checked(1)? {
+        ("+", rest) => (1, rest),
+        ("-", rest) => (-1, rest),
+        _ => return None,
+    };
+    let (hours, minutes) = match (rest.split_once(':'), rest.len()) {
+        (Some(parts), _) => parts,
+        (None, 4) => rest.split_at_checked(2)?,
+        (None, _) => (rest, "0"),
+    };
+    let number = |text: &str, below: i32| {
+        let is_digits = text.bytes().all(|b| b.is_ascii_digit());
+        text.parse::<i32>().ok().filter(|n| is_digits && *n < below)
+    };
+    Some(sign * (number(hours, 15)? * 3_600 + number(minutes, 60)? * 60))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn named_zone_follows_daylight_saving_time() {
+        let Ok(zone) = "America/New_York".parse::<Timezone>() else {
+            println!("skipped: tzdata is not installed");
+            return;
+        };
+        let (january, july) = (1_767_600_000, 1_783_000_000);
+        let offset = |secs: i64| zone.offset_at(Timestamp::from_micros(secs * 1_000_000));
+        assert_eq!((offset(january), offset(july)), (-5 * 3_600, -4 * 3_600));
+    }
+
+    #[test]
+    fn path_is_not_a_zone_name() {
+        for name in ["", "/etc/localtime", "../zoneinfo/UTC", "Mars/Olympus", "America"] {
+            assert!(name.parse::<Timezone>().is_err(), "{name}");
+        }
+    }
+}

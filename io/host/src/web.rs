@@ -1,0 +1,51 @@
+//! TLS configuration for the servers of a node.
+
+use crate::files::{Error, read};
+use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
+use rustls::server::WebPkiClientVerifier;
+use rustls::server::danger::ClientCertVerifier;
+use rustls::{RootCertStore, ServerConfig, SupportedProtocolVersion};
+use std::path::Path;
+use std::sync::Arc;
+
+/// Reads the certificates of a server, its own first, and its key. Where there are authorities for
+/// `clients`, who shows no certificate of theirs is turned away. It speaks these `versions` of TLS:
+/// what rustls speaks by itself depends on who else uses it.
+///
+/// # Errors
+/// [`Error::Io`], [`Error::Content`].
+pub fn server(
+    certificate: &Path,
+    key: &Path,
+    clients: Option<&Path>,
+    versions: &[&'static SupportedProtocolVersion],
+) -> Result<ServerConfig, Error> {
+    let content = |path: &Path, reason: String| Error::Content { path: path.to_owned(), reason };
+    let chain = CertificateDer::pem_slice_iter(read(certificate)?.as_bytes())
+        .collect::<Result<Vec<_>, _>>()
+        .map_err(|e| content(certificate, e.to_string()))?;
+    let secret = PrivateKeyDer::from_pem_slice(read(key)?.as_bytes())
+        .map_err(|e| content(key, e.to_string()))?;
+    let builder = ServerConfig::builder_with_protocol_versions(versions);
+    let builder = match clients {
+        None => builder.with_no_client_auth(),
+        Some(clients) => builder.with_client_cert_verifier(verifier(clients)?),
+    };
+    let made = builder.with_single_cert(chain, secret);
+    let mut config = made.map_err(|e| content(certificate, e.to_string()))?;
+    config.alpn_protocols = vec![b"http/1.1".to_vec()];
+    Ok(config)
+}
+
+/// Believes who shows a certificate of these authorities.
+fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
+    let content = |reason: String| Error::Content { path: authorities.to_owned(), reason };
+    let mut roots = RootCertStore::empty();
+    for one in CertificateDer::pem_slice_iter(read(authorities)?.as_bytes()) {
+        let one = one.map_err(|e| content(e.to_string()))?;
+        roots.add(one).map_err(|e| content(e.to_string()))?;
+    }
+    let made = WebPkiClientVerifier::builder(Arc::new(roots)).build();
+    made.map_err(|e| content(e.to_string()))
+}

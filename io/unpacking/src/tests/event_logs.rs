@@ -1,0 +1,253 @@
+//! Windows event logs: made ones whose every byte is known, and real ones where they are at hand.
+
+use super::packers::{gzip, zip};
+use super::{Held, Outcome, read_to_end, refused, text, unpack};
+use crate::Source;
+use flate2::Crc;
+use std::io::Cursor;
+use std::path::{Path, PathBuf};
+
+const CHUNK: usize = 64 << 10;
+
+/// A chunk that is being written.
+struct Chunk {
+    bytes: Vec<u8>,
+    first: u64,
+    next: u64,
+    template: Option<u32>,
+}
+
+impl Chunk {
+    fn new(first: u64) -> Self {
+        Self { bytes: vec![0; 512], first, next: first, template: None }
+    }
+
+    /// A name where it is used first: the reference names what follows it.
+    fn name(&mut self, name: &str) {
+        let place = self.bytes.len() as u32 + 4;
+        self.bytes.extend(place.to_le_bytes());
+        self.bytes.extend([0; 6]);
+        self.text(name);
+        self.bytes.extend([0; 2]);
+    }
+
+    fn text(&mut self, text: &str) {
+        self.bytes.extend((text.encode_utf16().count() as u16).to_le_bytes());
+        self.bytes.extend(text.encode_utf16().flat_map(u16::to_le_bytes));
+    }
+
+    fn open(&mut self, name: &str, attribute: Option<(&str, &str)>) {
+        self.bytes.push(if attribute.is_some() { 0x41 } else { 0x01 });
+        self.bytes.extend([0xff, 0xff, 0, 0, 0, 0]);
+        self.name(name);
+        if let Some((name, value)) = attribute {
+            self.bytes.extend([0; 4]);
+            self.bytes.push(0x06);
+            self.name(name);
+            self.bytes.extend([0x05, 0x01]);
+            self.text(value);
+        }
+        self.bytes.push(0x02);
+    }
+
+    /// `<Event><System><EventID/></System><EventData><Data Name="User"/></EventData></Event>`
+    fn template(&mut self) {
+        let place = self.bytes.len() as u32;
+        self.template = Some(place);
+        self.bytes.extend([0; 24]);
+        let begin = self.bytes.len();
+        self.bytes.extend([0x0f, 1, 1, 0]);
+        self.open("Event", None);
+        self.open("System", None);
+        self.open("EventID", None);
+        self.bytes.extend([0x0e, 0, 0, 0x06, 0x04, 0x04]);
+        self.open("EventData", None);
+        self.open("Data", Some(("Name", "User")));
+        self.bytes.extend([0x0d, 1, 0, 0x01, 0x04, 0x04, 0x04, 0x00]);
+        let size = (self.bytes.len() - begin) as u32;
+        self.bytes[begin - 4..begin].copy_from_slice(&size.to_le_bytes());
+    }
+
+    fn record(self, user: &str) -> Self {
+        self.record_of(|chunk| chunk.logon(user))
+    }
+
+    fn record_of(mut self, content: impl FnOnce(&mut Self)) -> Self {
+        let begin = self.bytes.len();
+        self.bytes.extend(b"**\0\0\0\0\0\0");
+        self.bytes.extend(self.next.to_le_bytes());
+        self.bytes.extend([0; 8]);
+        content(&mut self);
+        let size = (self.bytes.len() + 4 - begin) as u32;
+        self.bytes.extend(size.to_le_bytes());
+        self.bytes[begin + 4..begin + 8].copy_from_slice(&size.to_le_bytes());
+        self.next += 1;
+        self
+    }
+
+    fn logon(&mut self, user: &str) {
+        self.bytes.extend([0x0f, 1, 1, 0, 0x0c, 1, 0, 0, 0, 0]);
+        let here = self.bytes.len() as u32 + 4;
+        self.bytes.extend(self.template.unwrap_or(here).to_le_bytes());
+        if self.template.is_none() {
+            self.template();
+        }
+        let user: Vec<u8> = user.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        self.bytes.extend([2, 0, 0, 0, 2, 0, 0x06, 0]);
+        self.bytes.extend((user.len() as u16).to_le_bytes());
+        self.bytes.extend([0x01, 0]);
+        self.bytes.extend(4624_u16.to_le_bytes());
+        self.bytes.extend(user);
+        self.bytes.push(0);
+    }
+
+    fn finish(mut self) -> Vec<u8> {
+        let sum = |parts: &[&[u8]]| {
+            let mut crc = Crc::new();
+            parts.iter().for_each(|part| crc.update(part));
+            crc.sum().to_le_bytes()
+        };
+        let free = self.bytes.len();
+        let records = sum(&[&self.bytes[512..]]);
+        let mut put = |at: usize, bytes: &[u8]| {
+            self.bytes[at..at + bytes.len()].copy_from_slice(bytes);
+        };
+        put(0, b"ElfChnk\0");
+        put(24, &self.first.to_le_bytes());
+        put(32, &(self.next - 1).to_le_bytes());
+        put(48, &(free as u32).to_le_bytes());
+        put(52, &records);
+        let header = sum(&[&self.bytes[..120], &self.bytes[128..512]]);
+        self.bytes[124..128].copy_from_slice(&header);
+        self.bytes.resize(CHUNK, 0);
+        self.bytes
+    }
+}
+
+fn log(chunks: &[Vec<u8>], dirty: bool) -> Vec<u8> {
+    let mut header = vec![0; 4096];
+    header[..8].copy_from_slice(b"ElfFile\0");
+    header[120] = u8::from(dirty);
+    [header, chunks.concat()].concat()
+}
+
+fn line(user: &str) -> String {
+    format!(
+        "{{\"Event\":{{\"EventData\":{{\"User\":\"{user}\"}},\"System\":{{\"EventID\":4624}}}}}}\n"
+    )
+}
+
+/// As a file.
+fn file(bytes: Vec<u8>) -> Outcome {
+    read_to_end(Source::File(Box::new(Cursor::new(bytes))), 1_000).unwrap()
+}
+
+#[test]
+fn records_are_lines_in_their_order_wherever_the_log_begins() {
+    let newest = Chunk::new(30).record("carol").record("\u{e4}\"\n").finish();
+    let oldest = Chunk::new(10).record("alice").record("bob").finish();
+    let bytes = log(&[newest, oldest, vec![0; CHUNK]], false);
+    let lines = ["alice", "bob", "carol", "\u{e4}\\\"\\n"].map(line).concat();
+    assert_eq!(String::from_utf8(file(bytes.clone()).text).unwrap(), lines);
+    for packed in [bytes.clone(), gzip(&bytes), zip(&[("a.evtx", &bytes, Held::Deflated)])] {
+        assert_eq!(String::from_utf8(text(packed)).unwrap(), lines);
+    }
+}
+
+#[test]
+fn damaged_chunks_are_passed_over_and_counted() {
+    let chunk = |first, user| Chunk::new(first).record(user).record(user).finish();
+    let whole = log(&[chunk(1, "alice"), chunk(3, "bob"), chunk(5, "carol")], false);
+    let rest = ["alice", "alice", "carol", "carol"].map(line).concat();
+    for at in (4096 + CHUNK..4096 + CHUNK + 850).step_by(7) {
+        let mut bytes = whole.clone();
+        bytes[at] ^= 0x55;
+        let read = file(bytes);
+        if (120..124).contains(&(at - 4096 - CHUNK)) {
+            continue; // Flags may say that there are no sums.
+        }
+        assert_eq!(String::from_utf8(read.text).unwrap(), rest, "at {at}");
+        assert!(read.problems[0].starts_with("damaged chunks"), "{:?}", read.problems);
+    }
+    for cut in (130..whole.len()).step_by(997) {
+        let read = file(whole[..cut].to_vec());
+        // Room behind the records may be missing.
+        let (begun, lines) =
+            ((cut.max(4096) - 4096).div_ceil(CHUNK), read.text.split(|b| *b == b'\n'));
+        let told = read.error.is_some() || !read.problems.is_empty();
+        assert!(told || lines.count() == 2 * begun + 1, "cut at {cut}");
+    }
+}
+
+#[test]
+fn the_last_records_of_a_log_that_was_copied_while_in_use_are_read() {
+    // The header of the chunk knows of the first record alone.
+    let (old, new) = (Chunk::new(1).record("alice"), Chunk::new(1).record("alice").record("bob"));
+    let (old, mut new) = (old.finish(), new.finish());
+    new[..512].copy_from_slice(&old[..512]);
+    let both = [line("alice"), line("bob")].concat();
+    assert_eq!(String::from_utf8(file(log(&[new.clone()], true)).text).unwrap(), both);
+    assert_eq!(String::from_utf8(file(log(&[new], false)).text).unwrap(), line("alice"));
+}
+
+#[test]
+fn records_that_say_anything_do_no_harm() {
+    let whole = log(&[Chunk::new(1).record("alice").record("bob").finish()], true);
+    for at in 4096 + 512..4096 + 1_300 {
+        for byte in [0x00, 0x0c, 0x0d, 0x21, 0x41, 0xff] {
+            let mut bytes = whole.clone();
+            bytes[at] = byte;
+            file(bytes);
+        }
+    }
+}
+
+#[test]
+fn a_template_that_holds_itself_ends() {
+    let chunk = Chunk::new(1).record_of(|chunk| {
+        let instance = |place: u32| [&[0x0c, 1, 0, 0, 0, 0], &place.to_le_bytes()[..]].concat();
+        let place = chunk.bytes.len() as u32 + 10;
+        let itself = [instance(place), vec![0; 4]].concat().repeat(8);
+        chunk.bytes.extend(instance(place));
+        chunk.bytes.extend([0; 20]);
+        chunk.bytes.extend((itself.len() as u32).to_le_bytes());
+        chunk.bytes.extend(itself);
+        chunk.bytes.extend([0; 5]);
+    });
+    let read = file(log(&[chunk.record("alice").finish()], false));
+    assert_eq!(read.problems.len(), 1, "{read:?}");
+}
+
+/// Event logs of real attacks.
+fn real() -> Vec<PathBuf> {
+    let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/evtx-mitre");
+    let folders = std::fs::read_dir(&root).into_iter().flatten().flatten();
+    let files = folders.filter_map(|folder| std::fs::read_dir(folder.path()).ok()).flatten();
+    let mut files: Vec<_> = files.flatten().map(|file| file.path()).collect();
+    files.retain(|file| file.extension().is_some_and(|e| e == "evtx"));
+    files.sort();
+    files
+}
+
+#[test]
+fn real_logs_are_read_whole() {
+    let files = real();
+    if files.is_empty() {
+        println!("skipped: no event logs beside this folder");
+    }
+    for path in files {
+        let read = file(std::fs::read(&path).unwrap());
+        assert!(read.error.is_none() && read.problems.is_empty(), "{path:?}: {:?}", read.problems);
+        assert!(read.text.starts_with(b"{\"Event\":{"), "{path:?}");
+    }
+}
+
+#[test]
+fn a_log_that_is_cut_within_its_packing_gives_what_is_there() {
+    let bytes = log(&[Chunk::new(1).record("alice").finish()], false);
+    let packed = gzip(&bytes);
+    let read = unpack(packed[..packed.len() - 6].to_vec()).unwrap();
+    assert_eq!(String::from_utf8(read.text).unwrap(), line("alice"));
+    assert!(read.error.is_some());
+    assert!(refused(gzip(&packed)).contains("twice"));
+}

@@ -1,0 +1,5 @@
+//! The parts of this crate that access files, sockets or other programs.
+
+pub mod backup;
+pub mod cluster_files;
+pub mod joining;

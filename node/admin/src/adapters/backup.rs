@@ -1,0 +1,243 @@
+//! A copy of a node's folder while it does not run, with what tells whether the copy is whole.
+
+use crate::adapters::cluster_files::{self, Error, node_config};
+use crate::config::NodeConfig;
+use host::files::{self, folder, read, write};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+use std::fs::{self, File, TryLockError};
+use std::io;
+use std::os::unix::fs::{MetadataExt as _, chown};
+use std::path::{Component, Path, PathBuf};
+
+/// What a backup says of itself.
+const ABOUT: &str = "backup.json";
+
+/// The folder of the node's files in a backup.
+const DATA: &str = "data";
+
+/// The format of a backup.
+const FORMAT: u32 = 1;
+
+/// What is in a backup.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct About {
+    format: u32,
+    /// The cluster.
+    pub cluster: String,
+    /// The node.
+    pub node: String,
+    /// BLAKE3 of each file, by its path in the node's folder.
+    pub files: BTreeMap<PathBuf, String>,
+}
+
+fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
+    let path = path.to_owned();
+    move |error| files::Error::Io { path: path.clone(), error }.into()
+}
+
+fn content(path: &Path, reason: String) -> Error {
+    files::Error::Content { path: path.to_owned(), reason }.into()
+}
+
+/// All files below a folder, by their paths in it.
+fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
+    let (mut found, mut folders) = (Vec::new(), vec![PathBuf::new()]);
+    while let Some(inner) = folders.pop() {
+        let at = folder.join(&inner);
+        for entry in fs::read_dir(&at).map_err(io_error(&at))? {
+            let entry = entry.map_err(io_error(&at))?;
+            let path = inner.join(entry.file_name());
+            let kind = entry.file_type().map_err(io_error(&at))?;
+            if kind.is_dir() {
+                folders.push(path);
+            } else if kind.is_file() {
+                found.push(path);
+            } else {
+                return Err(content(
+                    &folder.join(path),
+                    "it is no file: nobody would save it".into(),
+                ));
+            }
+        }
+    }
+    found.sort();
+    Ok(found)
+}
+
+/// Locks the databases of a folder as a node does that runs on it.
+fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
+    let databases = files.iter().filter(|f| f.extension().is_some_and(|e| e == "redb"));
+    let lock = |file: &PathBuf| {
+        let path = data.join(file);
+        let file = File::options().read(true).write(true).open(&path).map_err(io_error(&path))?;
+        match file.try_lock() {
+            Ok(()) => Ok(file),
+            Err(TryLockError::Error(error)) => Err(io_error(&path)(error)),
+            Err(TryLockError::WouldBlock) => Err(content(
+                data,
+                "the node is running. Stop it first: its files change while they are copied, and \
+                 the other nodes go on"
+                    .into(),
+            )),
+        }
+    };
+    databases.map(lock).collect()
+}
+
+/// Copies a file to the disk.
+fn copy(from: &Path, to: &Path) -> Result<(), Error> {
+    folder(to.parent().unwrap_or(to))?;
+    fs::copy(from, to).map_err(io_error(to))?;
+    File::open(to).and_then(|file| file.sync_all()).map_err(io_error(to))
+}
+
+fn hashed(path: &Path) -> Result<String, Error> {
+    let file = File::open(path).map_err(io_error(path))?;
+    let mut hasher = blake3::Hasher::new();
+    hasher.update_reader(file).map_err(io_error(path))?;
+    Ok(hasher.finalize().to_hex().to_string())
+}
+
+/// Gives what root has restored to the owner of the folder above: the user of the service.
+fn give(data: &Path) -> Result<(), Error> {
+    let above = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
+    let owner = fs::metadata(above).map_err(io_error(above))?;
+    let is_roots = fs::metadata(data).is_ok_and(|data| data.uid() == 0);
+    if !is_roots || owner.uid() == 0 {
+        return Ok(());
+    }
+    for file in files(data)? {
+        let below = file.ancestors().map(|part| data.join(part));
+        for path in below {
+            chown(&path, Some(owner.uid()), Some(owner.gid())).map_err(io_error(&path))?;
+        }
+    }
+    Ok(())
+}
+
+fn is_empty(folder: &Path) -> bool {
+    fs::read_dir(folder).map_or(true, |mut entries| entries.next().is_none())
+}
+
+/// Copies the folder of the node of a configuration, which must not run, to a new folder.
+///
+/// # Errors
+/// [`Error`]. What was copied until then is no backup: [`restore`] refuses it.
+pub fn create(config: &Path, to: &Path) -> Result<About, Error> {
+    let config = node_config(config)?;
+    if !is_empty(to) {
+        return Err(content(to, "there is something in it: name a new folder".into()));
+    }
+    if cluster_files::who(&config)?.is_none() {
+        return Err(content(&config.data, "the node was never started: nothing to save".into()));
+    }
+    let all = files(&config.data)?;
+    let _locked = locked(&config.data, &all)?;
+    let hash = |file: PathBuf| {
+        let saved = to.join(DATA).join(&file);
+        copy(&config.data.join(&file), &saved)?;
+        Ok((file, hashed(&saved)?))
+    };
+    let files = all.into_iter().map(hash).collect::<Result<_, Error>>()?;
+    let about = About { format: FORMAT, cluster: config.cluster, node: config.name, files };
+    let path = to.join(ABOUT);
+    let bytes = serde_json::to_vec_pretty(&about).map_err(|e| content(&path, e.to_string()))?;
+    // Last: without it there is no backup.
+    write(&path, &bytes, true)?;
+    Ok(about)
+}
+
+/// Puts a backup in the place of the folder of the node of a configuration, which must be empty.
+///
+/// # Errors
+/// [`Error`] when the backup is of another node, or not as it was made.
+pub fn restore(config: &Path, from: &Path) -> Result<About, Error> {
+    let config = node_config(config)?;
+    let path = from.join(ABOUT);
+    let about: About =
+        serde_json::from_str(&read(&path)?).map_err(|e| content(&path, e.to_string()))?;
+    if about.format != FORMAT {
+        let hint = if about.format > FORMAT { "; a newer release wrote the backup" } else { "" };
+        let reason = format!("format {}: this version reads {FORMAT}{hint}", about.format);
+        return Err(content(&path, reason));
+    }
+    if (&about.cluster, &about.node) != (&config.cluster, &config.name) {
+        return Err(content(
+            &path,
+            format!(
+                "the backup is of node {} of cluster {}, the configuration of {} of {}",
+                about.node, about.cluster, config.name, config.cluster
+            ),
+        ));
+    }
+    if !is_empty(&config.data) {
+        let reason = "there is something in it: move it away, and keep it until all is well";
+        return Err(content(&config.data, reason.into()));
+    }
+    let data = from.join(DATA);
+    for (file, hash) in &about.files {
+        let source = data.join(file);
+        if !file.components().all(|part| matches!(part, Component::Normal(_))) {
+            return Err(content(&path, format!("{} is no file of a node", file.display())));
+        }
+        if hashed(&source)? != *hash {
+            return Err(content(&source, "it is not as it was when the backup was made".into()));
+        }
+    }
+    let saved = NodeConfig { data: data.clone(), ..config.clone() };
+    let Some((who, _)) = cluster_files::who(&saved)? else {
+        return Err(content(&path, "it says nothing of who the node is".into()));
+    };
+    for file in about.files.keys() {
+        copy(&data.join(file), &config.data.join(file))?;
+    }
+    cluster_files::is(&config, &who, true)?;
+    give(&config.data)?;
+    Ok(about)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::super::cluster_files::{Who, is, who};
+    use super::*;
+
+    #[test]
+    fn a_backup_is_whole_or_refused_and_known_for_a_copy() {
+        let folder = tempfile::tempdir().unwrap();
+        let at = |name: &str| folder.path().join(name);
+        let text = crate::config::tests::template("eu", "eu-1").text();
+        fs::write(at("eu-1.toml"), &text).unwrap();
+        fs::write(at("us-1.toml"), text.replace("eu-1", "us-1")).unwrap();
+        let config = node_config(&at("eu-1.toml")).unwrap();
+        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "it was never started");
+        fs::create_dir_all(config.data.join("more")).unwrap();
+        for file in ["raft.redb", "state.redb", "more/a"] {
+            fs::write(config.data.join(file), file).unwrap();
+        }
+        let me = Who { cluster: "demo".into(), name: "eu-1".into(), id: 2, incarnation: 3 };
+        is(&config, &me, false).unwrap();
+
+        let running = File::open(config.data.join("raft.redb")).unwrap();
+        running.lock().unwrap();
+        let told = create(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(told.contains("running"), "{told}");
+        drop(running);
+        assert_eq!(create(&at("eu-1.toml"), &at("one")).unwrap().files.len(), 4);
+        assert!(create(&at("eu-1.toml"), &at("one")).is_err(), "there is one already");
+
+        let told = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(told.contains("move it away"), "{told}");
+        fs::remove_dir_all(&config.data).unwrap();
+        let told = restore(&at("us-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(told.contains("of node eu-1"), "{told}");
+        fs::write(at("one/data/more/a"), "b").unwrap();
+        let told = restore(&at("eu-1.toml"), &at("one")).unwrap_err().to_string();
+        assert!(told.contains("not as it was"), "{told}");
+        assert!(!config.data.exists());
+        fs::write(at("one/data/more/a"), "more/a").unwrap();
+        restore(&at("eu-1.toml"), &at("one")).unwrap();
+        assert_eq!(fs::read(config.data.join("more/a")).unwrap(), b"more/a");
+        assert_eq!(who(&config).unwrap(), Some((me, true)));
+    }
+}

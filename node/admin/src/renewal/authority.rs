@@ -1,0 +1,110 @@
+//! The side of the authority.
+
+use super::{Error, FORMAT, Request, Response};
+use crate::Cluster;
+use cluster::BoxFuture;
+use cluster::fabric::authority::{issue, sign};
+use cluster::fabric::{Answer, Caller, Credentials, Fabric, Gate, Identity, accepted};
+use cluster::tcp::{Door, Tcp};
+use host::clock::now;
+use host::entropy::random;
+use host::files::read;
+use std::convert::Infallible;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+use threat::codec;
+use tokio::time::{sleep, timeout};
+
+/// Time to ask the cluster about a node: less than the silence that ends its connection.
+const MEMBERS_TIME: Duration = Duration::from_secs(4);
+
+/// The name under which it speaks. `ca issue` gives it to nobody.
+const NAME: &str = "ca";
+
+/// How long its own certificate is valid, which never leaves this process.
+const LIFE: Duration = Duration::from_secs(24 * 3_600);
+
+/// Time after which it makes another one: `ca rotate` may have replaced the authority.
+const AGAIN: Duration = Duration::from_secs(60);
+
+/// Renews the certificates of a cluster's nodes.
+pub struct Authority {
+    /// The folder with the authority's certificate and key.
+    pub folder: PathBuf,
+    /// The cluster.
+    pub cluster: String,
+    /// Some of its nodes, which know who is a member.
+    pub nodes: Vec<String>,
+    /// How long new certificates are valid.
+    pub life: Duration,
+}
+
+impl Authority {
+    /// Listens. What this gives answers nodes for as long as it is polled.
+    ///
+    /// # Errors
+    /// When certificate and key cannot be used, or do not belong together.
+    pub fn open(self, door: Door) -> Result<BoxFuture<'static, Infallible>, Error> {
+        let Self { folder, cluster: name, nodes, life } = self;
+        let own = credentials(&folder, &name)?;
+        let fabric = Arc::new(Fabric::new(own, Arc::new(Tcp), None, random()));
+        let cluster = Cluster::of(Arc::clone(&fabric), nodes);
+        let renewer = Renewer { folder: folder.clone(), cluster, life };
+        let gate = Gate::open(&fabric, Box::new(door), Arc::new(renewer));
+        Ok(Box::pin(async move {
+            let _gate = gate;
+            loop {
+                sleep(AGAIN).await;
+                match credentials(&folder, &name) {
+                    Ok(own) => fabric.rotate(own),
+                    Err(error) => tracing::warn!("{}: {error}", folder.display()),
+                }
+            }
+        }))
+    }
+}
+
+/// What it shows to nodes.
+fn credentials(folder: &Path, cluster: &str) -> Result<Credentials, Error> {
+    let (authorities, key) = (read(&folder.join("ca.pem"))?, read(&folder.join("ca.key"))?);
+    let own = issue(&key, &Identity::operator(cluster, NAME)?, now(), LIFE)?;
+    // The key may be of another authority than the certificate.
+    accepted(&authorities, &own.certificate, now())?;
+    Ok(Credentials::of_pem(&authorities, &own.certificate, &own.key)?)
+}
+
+struct Renewer {
+    folder: PathBuf,
+    cluster: Cluster,
+    life: Duration,
+}
+
+impl Renewer {
+    async fn renewed(&self, caller: &Caller, request: &[u8]) -> Result<String, String> {
+        let Request { public_key } = codec::decode(FORMAT, request).map_err(|e| e.to_string())?;
+        let known = timeout(MEMBERS_TIME, self.cluster.knows(caller)).await;
+        known.map_err(|_| "the cluster does not answer in time")?.map_err(|e| e.to_string())?;
+        let key = read(&self.folder.join("ca.key")).map_err(|e| e.to_string())?;
+        sign(&key, &caller.identity, &public_key, (now(), self.life)).map_err(|e| e.to_string())
+    }
+}
+
+impl Answer for Renewer {
+    fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>> {
+        Box::pin(async move {
+            let (name, renewed) = (&caller.identity, self.renewed(caller, &request).await);
+            let response = match renewed {
+                Ok(certificate) => {
+                    tracing::info!(target: "audit", "audit: {name} has a new certificate");
+                    Response::Renewed(certificate)
+                }
+                Err(reason) => {
+                    tracing::warn!("{name} gets no new certificate: {reason}");
+                    Response::Refused(reason)
+                }
+            };
+            codec::encode(FORMAT, &response).unwrap_or_default()
+        })
+    }
+}

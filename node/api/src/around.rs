@@ -1,0 +1,74 @@
+//! What holds for every request and every answer: time, headers, and errors of one form.
+
+use super::limits::REQUEST_TIME;
+use super::problem::{PROBLEM, Problem};
+use super::upload::{UPLOAD_TIMEOUT, is_upload};
+use actors::losses::{Loss, Losses};
+use axum::body::to_bytes;
+use axum::extract::{Request, State};
+use axum::http::header::{self, HeaderMap, HeaderName, HeaderValue};
+use axum::http::{StatusCode, Uri};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+
+/// Bytes of an error that the framework tells.
+const TOLD_BYTES: usize = 4 << 10;
+
+/// What every answer has unless its handler says otherwise. Pages load what they need from here
+/// alone, and nobody shows them within others.
+const HEADERS: [(HeaderName, &str); 6] = [
+    (header::CACHE_CONTROL, "no-store"),
+    (
+        header::CONTENT_SECURITY_POLICY,
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src \
+         'self'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'",
+    ),
+    (header::REFERRER_POLICY, "no-referrer"),
+    (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+    (header::X_FRAME_OPTIONS, "DENY"),
+    (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+];
+
+/// Limits the time of a request, counts refusals at limits, and adds the common headers.
+pub async fn answer(State(losses): State<Losses>, request: Request, next: Next) -> Response {
+    let limit = if is_upload(request.uri().path()) { UPLOAD_TIMEOUT } else { REQUEST_TIME };
+    let done = tokio::time::timeout(limit, next.run(request)).await;
+    let mut response = match done {
+        Ok(response) => in_form(response).await,
+        Err(_) => {
+            let detail = format!("no answer within {limit:?}; it may still be done");
+            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail).into_response()
+        }
+    };
+    match response.status() {
+        StatusCode::TOO_MANY_REQUESTS => losses.record(Loss::ApiRateLimited, 1),
+        StatusCode::PAYLOAD_TOO_LARGE => losses.record(Loss::ApiBodyTooLarge, 1),
+        _ => {}
+    }
+    let headers: &mut HeaderMap = response.headers_mut();
+    for (name, value) in HEADERS {
+        headers.entry(name).or_insert(HeaderValue::from_static(value));
+    }
+    response
+}
+
+/// An error of the framework, as of a body that is no JSON, as a [`Problem`]. Pages stay pages.
+async fn in_form(response: Response) -> Response {
+    let status = response.status();
+    let is_text = response.headers().get(header::CONTENT_TYPE).is_none_or(|kind| {
+        let is_told = ["application/json", "text/html", PROBLEM];
+        !is_told.iter().any(|told| kind.as_bytes().starts_with(told.as_bytes()))
+    });
+    if !(status.is_client_error() || status.is_server_error()) || !is_text {
+        return response;
+    }
+    let text = to_bytes(response.into_body(), TOLD_BYTES).await.unwrap_or_default();
+    let text = String::from_utf8_lossy(&text);
+    Problem::new(status, &*text).into_response()
+}
+
+/// For paths that are not there.
+pub async fn nothing(uri: Uri) -> Problem {
+    let detail = format!("there is nothing at {}", uri.path());
+    Problem::new(StatusCode::NOT_FOUND, detail)
+}

@@ -1,0 +1,120 @@
+//! Rules that were added, and lists of indicators: files that all nodes of a cluster use.
+
+use super::Shared;
+use super::problem::{Problem, unfit};
+use admin::Error;
+use axum::Json;
+use axum::body::Bytes;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use pipeline::adapters::documents::is_name;
+use serde::Serialize;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use utoipa::ToSchema;
+
+/// A file that all nodes use.
+#[derive(Serialize, ToSchema)]
+pub struct DocumentView {
+    /// The name of who changed it last.
+    by: String,
+    /// Why the node that answers does not use it.
+    problem: Option<String>,
+}
+
+/// List files of rules and indicators
+#[utoipa::path(
+    get,
+    path = "/api/v1/documents",
+    tag = "cluster",
+    responses((status = 200, description = "What all nodes use, by name.",
+               body = BTreeMap<String, DocumentView>)),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn documents(
+    State(api): State<Arc<Shared>>,
+) -> Result<Json<BTreeMap<String, DocumentView>>, Problem> {
+    // Targets have routes of their own.
+    let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_name(name));
+    let view = |(name, one): (String, models::rollout::message::DocumentView)| {
+        (name, DocumentView { by: one.by, problem: one.problem })
+    };
+    Ok(Json(all.map(view).collect()))
+}
+
+/// Read a file of rules or indicators
+#[utoipa::path(
+    get,
+    path = "/api/v1/documents/{name}",
+    tag = "cluster",
+    params(("name" = String, Path,
+            description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
+    responses((status = 200, description = "As it is.", body = String,
+               content_type = "application/octet-stream")),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn document(
+    State(api): State<Arc<Shared>>,
+    Path(name): Path<String>,
+) -> Result<Vec<u8>, Problem> {
+    let cluster = api.cluster()?;
+    let mut all = cluster.documents().await?;
+    all.retain(|name, _| is_name(name));
+    let Some(view) = all.get(&name) else {
+        let known = all.into_keys().collect();
+        return Err(Error::Unknown { what: "document", name, known }.into());
+    };
+    Ok(cluster.document(view).await?)
+}
+
+/// Replace a file of rules or indicators
+///
+/// In the form in which `GET` has it, and `watchfire rules add` and `watchfire indicators add`
+/// make it. All nodes use it from then on.
+#[utoipa::path(
+    put,
+    path = "/api/v1/documents/{name}",
+    tag = "cluster",
+    params(("name" = String, Path,
+            description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
+    request_body(content = String, content_type = "application/octet-stream"),
+    responses((status = 204, description = "All nodes get it.")),
+    extensions(("x-permission" = json!("playbooks:write"))),
+)]
+pub async fn put_document(
+    State(api): State<Arc<Shared>>,
+    Path(name): Path<String>,
+    text: Bytes,
+) -> Result<StatusCode, Problem> {
+    if !is_name(&name) {
+        let detail = format!("{name:?}: there are rules.json and indicators/NAME.jsonl");
+        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+    }
+    let cluster = api.cluster()?;
+    let known = cluster.documents().await?.get(&name).map(|view| view.version);
+    cluster.give(&name, known, &text).await.map_err(unfit)?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Take a file of rules or indicators from all nodes
+#[utoipa::path(
+    delete,
+    path = "/api/v1/documents/{name}",
+    tag = "cluster",
+    params(("name" = String, Path,
+            description = "`rules.json` or `indicators%2FNAME.jsonl`.")),
+    responses((status = 204, description = "No node uses it any more.")),
+    extensions(("x-permission" = json!("playbooks:write"))),
+)]
+pub async fn remove_document(
+    State(api): State<Arc<Shared>>,
+    Path(name): Path<String>,
+) -> Result<StatusCode, Problem> {
+    let cluster = api.cluster()?;
+    let known = cluster.documents().await?.get(&name).map(|view| view.version);
+    let Some(known) = known.filter(|_| is_name(&name)) else {
+        return Err(Error::Unknown { what: "document", name, known: Vec::new() }.into());
+    };
+    cluster.take_away(&name, known).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,137 @@
+//! Exceptions: what is known and not reported.
+
+use super::Shared;
+use super::body::Object;
+use super::limits::{DAY_SECS, EXCEPTION_DAYS};
+use super::problem::Problem;
+use admin::USUAL_DAYS;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::{Extension, Json};
+use pipeline::findings::parse_finding_id;
+use regions::control_log::access::Caller;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::sync::Arc;
+use threat::Text;
+use threat::exception::Exception;
+use utoipa::ToSchema;
+
+/// What is not to be reported. All that is given has to hold.
+#[derive(Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewException {
+    /// In the place of the next four: the id of a finding that is right and harmless. The
+    /// exception is the narrowest that would have hidden it.
+    finding: Option<String>,
+    /// The host that findings are about: a name, an address or a network.
+    #[schema(example = "10.0.0.5")]
+    host: Option<String>,
+    /// The account of the events.
+    account: Option<String>,
+    /// An address or a network at either end of the events.
+    address: Option<String>,
+    /// Titles or ids of rules; `models` is the vote of the models.
+    #[serde(default)]
+    rules: Vec<String>,
+    /// Why this need not be reported.
+    #[schema(example = "our own scanner")]
+    reason: String,
+    /// After how many days it is reported again.
+    #[serde(default = "usual_days")]
+    #[schema(minimum = 1, maximum = 3650, default = 30)]
+    days: u16,
+}
+
+const fn usual_days() -> u16 {
+    USUAL_DAYS
+}
+
+/// An exception that was added.
+#[derive(Serialize, ToSchema)]
+pub struct Added {
+    /// Its id.
+    id: String,
+    /// What it is for, in words.
+    scope: String,
+}
+
+/// List exceptions
+#[utoipa::path(
+    get,
+    path = "/api/v1/exceptions",
+    tag = "findings",
+    responses((status = 200, description = "All, with what each has hidden.", body = Object)),
+    extensions(("x-permission" = json!("*:read"))),
+)]
+pub async fn exceptions(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Problem> {
+    let (all, missing) = api.findings.exceptions().await?;
+    Ok(Json(json!({ "exceptions": all, "missing": missing })))
+}
+
+/// Add an exception
+#[utoipa::path(
+    post,
+    path = "/api/v1/exceptions",
+    tag = "findings",
+    request_body = NewException,
+    responses((status = 201, description = "It holds from now on.", body = Added)),
+    extensions(("x-permission" = json!("threats:write"))),
+)]
+pub async fn except(
+    State(api): State<Arc<Shared>>,
+    Extension(caller): Extension<Caller>,
+    Json(Object(new)): Json<Object<NewException>>,
+) -> Result<(StatusCode, Json<Added>), Problem> {
+    if !EXCEPTION_DAYS.contains(&new.days) {
+        let (least, most) = (EXCEPTION_DAYS.start(), EXCEPTION_DAYS.end());
+        let detail = format!("an exception holds for {least} to {most} days");
+        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+    }
+    let added = api.clock.wall();
+    let given = |text: Option<String>| text.filter(|text| !text.trim().is_empty()).map(Text::from);
+    let mut named = Exception {
+        host: given(new.host),
+        account: given(new.account),
+        address: given(new.address),
+        rules: new.rules.into_iter().map(Text::from).collect(),
+        ..Exception::default()
+    };
+    if let Some(finding) = &new.finding {
+        let wrong = |why: String| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why);
+        if named != Exception::default() {
+            return Err(wrong("name a finding, or a host, account, address and rules".into()));
+        }
+        let finding = parse_finding_id(finding).map_err(|error| wrong(error.to_string()))?;
+        named = api.findings.exception_for(&api.findings.threat(&finding).await?.1)?;
+    }
+    let until = added.plus_secs(f64::from(new.days) * DAY_SECS);
+    let exception = Exception { reason: new.reason.into(), by: caller.name, added, until, ..named };
+    if exception.rules.iter().any(|rule| rule.trim().is_empty()) {
+        let detail = "rules: each has an id or a title";
+        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, detail));
+    }
+    let (id, scope) = (exception.id().to_string(), exception.scope());
+    if let Err(error) = exception.check() {
+        return Err(Problem::new(StatusCode::UNPROCESSABLE_ENTITY, error.to_string()));
+    }
+    api.findings.except(exception).await?;
+    Ok((StatusCode::CREATED, Json(Added { id, scope })))
+}
+
+/// Remove an exception
+#[utoipa::path(
+    delete,
+    path = "/api/v1/exceptions/{id}",
+    tag = "findings",
+    params(("id" = String, Path, description = "Its id, or the first digits.")),
+    responses((status = 204, description = "What it hid is reported from now on.")),
+    extensions(("x-permission" = json!("threats:write"))),
+)]
+pub async fn unexcept(
+    State(api): State<Arc<Shared>>,
+    Path(id): Path<String>,
+) -> Result<StatusCode, Problem> {
+    api.findings.unexcept(&id).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

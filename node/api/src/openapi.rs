@@ -1,0 +1,58 @@
+//! Completes the generated OpenAPI document.
+
+use super::problem::PROBLEM;
+use serde_json::{Value, json};
+use utoipa::openapi::OpenApi;
+
+/// The description of all routes, with what holds for each of them.
+///
+/// # Errors
+/// When it is no JSON, which it always is.
+pub fn describe(routes: &OpenApi) -> Result<Value, serde_json::Error> {
+    let mut all = serde_json::to_value(routes)?;
+    all["info"] = json!({
+        "title": "Watchfire",
+        "version": host::VERSION,
+        "description": "Reads security logs and says who is attacked, or behaves like an attacker.",
+        "license": { "name": "Apache-2.0", "identifier": "Apache-2.0" },
+    });
+    all["components"]["securitySchemes"] = json!({
+        "key": { "type": "http", "scheme": "bearer", "description": "A key of a program." },
+        "session": {
+            "type": "apiKey",
+            "in": "cookie",
+            "name": "watchfire-CLUSTER",
+            "description": "What `POST /api/v1/sessions` sets in a browser.",
+        },
+    });
+    let problem = json!({
+        "description": "It was not done: the answer says why.",
+        "content": { PROBLEM: { "schema": { "$ref": "#/components/schemas/Problem" } } },
+    });
+    let mut busy = problem.clone();
+    busy["description"] = json!("Too many requests: `Retry-After` has the seconds to wait.");
+    let paths = all["paths"].as_object_mut().into_iter().flat_map(|paths| paths.values_mut());
+    for operation in paths.flat_map(|path| path.as_object_mut()).flat_map(|p| p.values_mut()) {
+        if operation.get("responses").is_none() {
+            continue;
+        }
+        operation["responses"]["default"] = problem.clone();
+        operation["responses"]["429"] = busy.clone();
+        if operation["x-permission"] != "none" {
+            operation["security"] = json!([{ "key": [] }, { "session": [] }]);
+        }
+    }
+    Ok(all)
+}
+
+/// The order of the parts of the page, with what each is about.
+pub const TAGS: [(&str, &str); 8] = [
+    ("findings", "What was found, why, and what became of it."),
+    ("logs", "What is to be judged."),
+    ("events", "What changes, as it changes."),
+    ("notify", "Who is told of findings elsewhere."),
+    ("cluster", "Nodes, regions, models, actors and forecasts."),
+    ("chaos", "Experiments that break simulated clusters."),
+    ("access", "Who may sign in, and what they changed."),
+    ("node", "The node that answers."),
+];

@@ -1,0 +1,237 @@
+//! The ingest routes that log shippers already speak: Splunk's HTTP Event Collector and
+//! Elasticsearch's bulk API. The decoder opens the envelopes around their records.
+
+mod bulk;
+mod hec;
+
+use super::Shared;
+use super::logs::parse_failure;
+use super::problem::Problem;
+use super::upload::Upload;
+use axum::Json;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::http::header::{AUTHORIZATION, HeaderMap, HeaderValue};
+use axum::response::{IntoResponse, Response};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use datapath::accounting::Reason;
+use datapath::message::Durability;
+use serde::Serialize;
+use std::sync::Arc;
+use utoipa::ToSchema;
+
+/// Has what shippers send in `Authorization` read as a key: `Splunk KEY`, `ApiKey KEY`, or `Basic`
+/// with any name and the key as the password.
+pub fn read_key(headers: &mut HeaderMap) {
+    let key = |shown: &str| -> Option<String> {
+        let (scheme, rest) = shown.split_once(' ')?;
+        match scheme.to_ascii_lowercase().as_str() {
+            "bearer" | "splunk" | "apikey" => Some(rest.trim().to_owned()),
+            "basic" => {
+                let text = String::from_utf8(STANDARD.decode(rest.trim()).ok()?).ok()?;
+                text.split_once(':').map(|(_, key)| key.to_owned())
+            }
+            _ => None,
+        }
+    };
+    let shown = headers.get(AUTHORIZATION).and_then(|shown| key(shown.to_str().ok()?));
+    if let Some(bearer) = shown.and_then(|key| HeaderValue::try_from(format!("Bearer {key}")).ok())
+    {
+        headers.insert(AUTHORIZATION, bearer);
+    }
+}
+
+/// What Splunk answers.
+#[derive(Serialize, ToSchema)]
+pub struct Collected {
+    /// What became of the events.
+    #[schema(example = "Success")]
+    text: &'static str,
+    /// The same as a number: 0 for success.
+    code: u8,
+}
+
+/// Take events as Splunk's collector does
+///
+/// The body has JSON objects with `event`, and `time`, `host` and `sourcetype` around it. The
+/// answer comes when the events are judged, so there is nothing to be acknowledged later.
+#[utoipa::path(
+    post,
+    path = "/services/collector/event",
+    tag = "logs",
+    request_body(content = String, content_type = "application/json"),
+    responses(
+        (status = 200, description = "They are judged.", body = Collected),
+        (status = 400, description = "They cannot be read.", body = Collected),
+    ),
+    extensions(("x-permission" = json!("events:write"))),
+)]
+pub async fn collect(mut upload: Upload) -> Result<Response, Problem> {
+    let invalid = upload.convert(hec::to_lines).await?;
+    collect_records(&upload, invalid).await
+}
+
+async fn collect_records(
+    upload: &Upload,
+    invalid: Option<hec::Invalid>,
+) -> Result<Response, Problem> {
+    if upload.records.is_empty() && invalid.is_none() {
+        return Ok(hec::error(hec::NO_DATA, None, None));
+    }
+    let outcome = upload.submit(Durability::Local, &mut |_, _| ()).await?;
+    if let Some(hec::Invalid { count, code, number, reason }) = invalid {
+        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &reason);
+        if outcome.counts.events == 0 {
+            return Ok(hec::error(code, Some(number), Some(&reason)));
+        }
+    }
+    Ok(match parse_failure(&outcome) {
+        Some(reason) => hec::error(hec::INVALID_FORMAT, Some(0), Some(&reason)),
+        None => Json(Collected { text: "Success", code: 0 }).into_response(),
+    })
+}
+
+/// The same at the collector's short address
+#[utoipa::path(
+    post,
+    path = "/services/collector",
+    tag = "logs",
+    request_body(content = String, content_type = "application/json"),
+    responses(
+        (status = 200, description = "They are judged.", body = Collected),
+        (status = 400, description = "They cannot be read.", body = Collected),
+    ),
+    extensions(("x-permission" = json!("events:write"))),
+)]
+pub async fn collect_too(upload: Upload) -> Result<Response, Problem> {
+    collect(upload).await
+}
+
+/// Take lines as Splunk's collector does
+#[utoipa::path(
+    post,
+    path = "/services/collector/raw",
+    tag = "logs",
+    request_body(content = String, content_type = "text/plain"),
+    responses(
+        (status = 200, description = "They are judged.", body = Collected),
+        (status = 400, description = "They cannot be read.", body = Collected),
+    ),
+    extensions(("x-permission" = json!("events:write"))),
+)]
+pub async fn collect_lines(upload: Upload) -> Result<Response, Problem> {
+    collect_records(&upload, None).await
+}
+
+/// Whether events are collected
+#[utoipa::path(
+    get,
+    path = "/services/collector/health",
+    tag = "logs",
+    responses((status = 200, description = "They are.", body = Collected)),
+    extensions(("x-permission" = json!("none"))),
+)]
+pub async fn collects() -> Json<Collected> {
+    Json(Collected { text: "HEC is healthy", code: 17 })
+}
+
+/// What Elasticsearch answers.
+#[derive(Serialize, ToSchema)]
+pub struct Indexed {
+    /// Milliseconds that it took.
+    took: u64,
+    /// Whether some were not taken.
+    errors: bool,
+    /// What became of each.
+    #[schema(value_type = Vec<Object>)]
+    items: Vec<bulk::Item>,
+}
+
+/// Take documents as Elasticsearch does
+///
+/// The body has lines in pairs: `{"index":{}}` or `{"create":{}}`, and the document. Nothing is
+/// indexed: documents are judged.
+#[utoipa::path(
+    post,
+    path = "/_bulk",
+    tag = "logs",
+    request_body(content = String, content_type = "application/x-ndjson"),
+    responses((status = 200, description = "What became of each.", body = Indexed)),
+    extensions(("x-permission" = json!("events:write"))),
+)]
+pub async fn take_documents(
+    State(api): State<Arc<Shared>>,
+    mut upload: Upload,
+) -> Result<Json<Indexed>, Problem> {
+    let started = api.clock.now();
+    let actions = upload.convert(bulk::to_lines).await?;
+    let bulk::Actions { mut items, ids } =
+        actions.map_err(|detail| upload.refuse(Problem::new(StatusCode::BAD_REQUEST, detail)))?;
+    upload.key = upload.key.take().or(ids.map(|hash| hash.as_bytes().to_vec()));
+    let mut invalid = items.iter().filter_map(|item| item.error.as_ref());
+    let (count, example) = (invalid.clone().count() as u64, invalid.next().cloned());
+    let mut on_rejection = |line: u64, error: &intake::Error| {
+        if let Some(item) = items.get_mut(line as usize - 1) {
+            item.error = Some(error.to_string());
+        }
+    };
+    upload.submit(Durability::Local, &mut on_rejection).await?;
+    if let Some(example) = example {
+        upload.gateway().stats().reject(&upload.source, Reason::Malformed, count, &example);
+    }
+    let took = api.clock.now().saturating_sub(started).as_millis() as u64;
+    Ok(Json(Indexed { took, errors: items.iter().any(|item| item.error.is_some()), items }))
+}
+
+/// The same for an index that the path names
+#[utoipa::path(
+    post,
+    path = "/{index}/_bulk",
+    tag = "logs",
+    params(("index" = String, Path, description = "Any name: it has no effect.")),
+    request_body(content = String, content_type = "application/x-ndjson"),
+    responses((status = 200, description = "What became of each.", body = Indexed)),
+    extensions(("x-permission" = json!("events:write"))),
+)]
+pub async fn take_documents_of(
+    api: State<Arc<Shared>>,
+    Path(_): Path<String>,
+    upload: Upload,
+) -> Result<Json<Indexed>, Problem> {
+    take_documents(api, upload).await
+}
+
+/// Whether documents are taken
+#[utoipa::path(
+    get,
+    path = "/_cat/health",
+    tag = "logs",
+    responses((status = 200, description = "They are.", body = String,
+               content_type = "text/plain")),
+    extensions(("x-permission" = json!("none"))),
+)]
+pub async fn takes() -> &'static str {
+    "green\n"
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_key_is_read_however_shippers_show_it() {
+        for (shown, read) in [
+            ("Splunk wfk_1", "Bearer wfk_1"),
+            ("ApiKey wfk_1", "Bearer wfk_1"),
+            ("Basic YW55OndmazE=", "Bearer wfk1"),
+            ("Bearer wfk_1", "Bearer wfk_1"),
+            ("Basic ?", "Basic ?"),
+        ] {
+            let mut headers = HeaderMap::new();
+            headers.insert(AUTHORIZATION, shown.parse().unwrap());
+            read_key(&mut headers);
+            assert_eq!(headers[AUTHORIZATION], read);
+        }
+    }
+}

@@ -1,0 +1,192 @@
+//! An issuer on this machine, which signs with real keys.
+
+use admin::api_config::{Group, OpenId};
+use base64::Engine as _;
+use base64::prelude::{BASE64_STANDARD, BASE64_URL_SAFE_NO_PAD};
+use host::clock::{Clock as _, SystemClock};
+use regions::roles::Role;
+use ring::digest::{SHA256, digest};
+use ring::rand::SystemRandom;
+use ring::signature::{
+    ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, Ed25519KeyPair, KeyPair as _,
+};
+use serde_json::{Value, json};
+use std::collections::BTreeMap;
+use std::io::{BufRead as _, BufReader, Read as _, Write as _};
+use std::net::{TcpListener, TcpStream};
+use std::sync::{Arc, Mutex};
+use threat::lock;
+
+/// A key that signs.
+pub enum Key {
+    Ed(Ed25519KeyPair),
+    Ec(EcdsaKeyPair),
+}
+
+impl Key {
+    pub fn ed() -> Self {
+        let made = Ed25519KeyPair::generate_pkcs8(&SystemRandom::new()).unwrap();
+        Self::Ed(Ed25519KeyPair::from_pkcs8(made.as_ref()).unwrap())
+    }
+
+    pub fn ec() -> Self {
+        let (kind, random) = (&ECDSA_P256_SHA256_FIXED_SIGNING, SystemRandom::new());
+        let made = EcdsaKeyPair::generate_pkcs8(kind, &random).unwrap();
+        Self::Ec(EcdsaKeyPair::from_pkcs8(kind, made.as_ref(), &random).unwrap())
+    }
+
+    pub fn public(&self) -> &[u8] {
+        match self {
+            Self::Ed(key) => key.public_key().as_ref(),
+            Self::Ec(key) => key.public_key().as_ref(),
+        }
+    }
+
+    /// As the issuer publishes it.
+    pub fn jwk(&self, id: &str) -> Value {
+        let public = self.public();
+        match self {
+            Self::Ed(_) => {
+                json!({ "kty": "OKP", "crv": "Ed25519", "kid": id, "x": encode(public) })
+            }
+            Self::Ec(_) => {
+                let (x, y) = (encode(&public[1..33]), encode(&public[33..]));
+                json!({ "kty": "EC", "crv": "P-256", "kid": id, "x": x, "y": y, "use": "sig" })
+            }
+        }
+    }
+
+    /// A token of a header and claims; the header says how it is signed unless it does already.
+    pub fn sign(&self, mut header: Value, claims: &Value) -> String {
+        let algorithm = if matches!(self, Self::Ed(_)) { "EdDSA" } else { "ES256" };
+        header.as_object_mut().unwrap().entry("alg").or_insert_with(|| algorithm.into());
+        let message = message(&header, claims);
+        let signature = match self {
+            Self::Ed(key) => key.sign(message.as_bytes()).as_ref().to_vec(),
+            Self::Ec(key) => {
+                key.sign(&SystemRandom::new(), message.as_bytes()).unwrap().as_ref().to_vec()
+            }
+        };
+        format!("{message}.{}", encode(&signature))
+    }
+}
+
+pub fn encode(bytes: &[u8]) -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(bytes)
+}
+
+/// What is signed.
+pub fn message(header: &Value, claims: &Value) -> String {
+    format!("{}.{}", encode(header.to_string().as_bytes()), encode(claims.to_string().as_bytes()))
+}
+
+/// Seconds since 1970.
+pub fn now() -> i64 {
+    SystemClock::start().wall().micros() / 1_000_000
+}
+
+/// What the issuer has, and what it was asked.
+#[derive(Default)]
+pub struct State {
+    pub keys: Vec<Value>,
+    pub asked: usize,
+    /// Whether it answers no more.
+    pub is_away: bool,
+    /// What it gives for a code: the challenge to the browser, the way back, and the token.
+    pub codes: BTreeMap<String, (String, String, String)>,
+}
+
+/// An issuer that listens.
+pub struct Issuer {
+    pub address: String,
+    pub state: Arc<Mutex<State>>,
+}
+
+impl Issuer {
+    pub fn start(keys: Vec<Value>) -> Self {
+        let door = TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = format!("http://{}", door.local_addr().unwrap());
+        let state = Arc::new(Mutex::new(State { keys, ..State::default() }));
+        let (own, shared) = (address.clone(), Arc::clone(&state));
+        std::thread::spawn(move || {
+            for stream in door.incoming() {
+                answer(stream.unwrap(), &own, &shared);
+            }
+        });
+        Self { address, state }
+    }
+
+    /// What a node is told of it.
+    pub fn settings(&self) -> OpenId {
+        let group = |name: &str, role| Group { name: name.into(), role, regions: Vec::new() };
+        OpenId {
+            issuer: self.address.clone(),
+            audience: Some("watchfire".into()),
+            client_id: Some("page".into()),
+            client_secret: None,
+            scopes: "profile".into(),
+            url: None,
+            claim: "groups".into(),
+            groups: vec![group("soc", Role::Analyst), group("ops", Role::PlatformOperator)],
+        }
+    }
+
+    /// Claims of a good token.
+    pub fn claims(&self) -> Value {
+        let (now, issuer) = (now(), &self.address);
+        json!({
+            "iss": issuer, "aud": ["other", "watchfire"], "sub": "7", "iat": now, "exp": now + 300,
+            "preferred_username": "ann", "groups": ["all", "ops", "soc"],
+        })
+    }
+}
+
+fn answer(mut stream: TcpStream, address: &str, state: &Mutex<State>) {
+    let mut reader = BufReader::new(stream.try_clone().unwrap());
+    let (mut head, mut length) = (String::new(), 0);
+    while reader.read_line(&mut head).unwrap() > 2 {
+        let last = head.lines().last().unwrap_or_default().to_lowercase();
+        if let Some(bytes) = last.strip_prefix("content-length: ") {
+            length = bytes.parse().unwrap();
+        }
+    }
+    let mut body = vec![0; length];
+    reader.read_exact(&mut body).unwrap();
+    let path = head.split(' ').nth(1).unwrap_or_default();
+    let mut state = lock(state);
+    state.asked += 1;
+    let at = |path| format!("{address}{path}");
+    let said = match path {
+        _ if state.is_away => return,
+        "/.well-known/openid-configuration" => json!({
+            "issuer": address,
+            "jwks_uri": at("/keys"),
+            "authorization_endpoint": at("/authorize"),
+            "token_endpoint": at("/token"),
+        }),
+        "/keys" => json!({ "keys": state.keys }),
+        "/token" => exchange(&mut state, &head, &body),
+        _ => Value::Null,
+    };
+    let status = if said["error"].is_null() { "200 OK" } else { "400 Bad Request" };
+    let said = said.to_string();
+    let head = format!("Content-Length: {}\r\nConnection: close", said.len());
+    write!(stream, "HTTP/1.1 {status}\r\n{head}\r\n\r\n{said}").unwrap();
+}
+
+/// A code counts once, for who asked for it.
+fn exchange(state: &mut State, head: &str, body: &[u8]) -> Value {
+    let form: BTreeMap<String, String> = form_urlencoded::parse(body).into_owned().collect();
+    let text = |name: &str| form.get(name).cloned().unwrap_or_default();
+    let verified = encode(digest(&SHA256, text("code_verifier").as_bytes()).as_ref());
+    let fits = state
+        .codes
+        .remove(&text("code"))
+        .filter(|(challenge, back, _)| (challenge, back) == (&verified, &text("redirect_uri")));
+    let basic = format!("Basic {}", BASE64_STANDARD.encode("page:a+secret%2F"));
+    match fits {
+        _ if !head.contains(&basic) => json!({ "error": "invalid_client" }),
+        Some((.., token)) => json!({ "id_token": token, "access_token": "a" }),
+        None => json!({ "error": "invalid_grant" }),
+    }
+}

@@ -1,0 +1,247 @@
+//! Reads the body and the options of a request that carries log records.
+
+use super::Shared;
+use super::limits::BODY_TIME;
+use super::problem::Problem;
+use axum::body::Body;
+use axum::extract::{FromRequest, Request};
+use axum::http::StatusCode;
+use axum::http::header::{CONTENT_ENCODING, CONTENT_LENGTH, HeaderMap};
+use axum::http::request::Parts;
+use datapath::message::Durability;
+use flate2::read::MultiGzDecoder;
+use futures_util::StreamExt as _;
+use host::timezone::Timezone;
+use ingest::gateway::{self, Gateway, OnRejection, Outcome, Semaphores};
+use regions::control_log::access::Caller;
+use std::collections::BTreeMap;
+use std::io::Read as _;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::sync::OwnedSemaphorePermit;
+use tokio::time::timeout;
+
+/// Bytes of a body, before and after decompression. Shippers send batches of up to 20 MiB by
+/// default, and drop a batch that is refused.
+const MAX_BYTES: usize = 64 << 20;
+
+/// A body up to this size needs no share of the memory budget: the rate limit bounds those.
+const SMALL_BYTES: usize = 2 << 20;
+
+/// Bytes of the large bodies that a node holds at a time. Further requests wait. One sender gets
+/// at most half, so that it cannot block the others.
+const BUDGET_BYTES: usize = 8 * MAX_BYTES;
+
+/// Time for a whole request: the largest body over a link of 2 Mbit/s.
+pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
+
+const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
+
+/// Returns whether requests to this path carry log records.
+pub fn is_upload(path: &str) -> bool {
+    path == "/api/v1/logs" || path.starts_with("/services/collector") || path.ends_with("/_bulk")
+}
+
+/// The state that the ingest routes of a node share.
+pub struct Uploads {
+    gateway: Arc<Gateway>,
+    /// The time zones of senders, by the name of their key.
+    timezones: BTreeMap<String, Timezone>,
+    node_budget: Semaphores,
+    sender_budgets: Semaphores,
+}
+
+impl Uploads {
+    /// Counts an ingest request that was refused before its body was read.
+    pub(super) fn record_refusal(&self, caller: &Caller, problem: &Problem) {
+        self.record_error(&source_name(caller), problem);
+    }
+
+    fn record_error(&self, source: &str, problem: &Problem) {
+        let error = format!("a request was refused: {}", problem.detail);
+        self.gateway.stats().record_error(source, &error);
+    }
+
+    /// Creates the state for a node's gateway.
+    pub fn new(gateway: Arc<Gateway>, timezones: BTreeMap<String, Timezone>) -> Self {
+        let (node_budget, sender_budgets) =
+            (Semaphores::new(BUDGET_BYTES), Semaphores::new(BUDGET_BYTES / 2));
+        Self { gateway, timezones, node_budget, sender_budgets }
+    }
+}
+
+/// A request with log records. Requests that cannot be read are counted as errors of their source.
+pub struct Upload {
+    /// The decompressed body.
+    pub records: Vec<u8>,
+    /// The idempotency key, if the sender gave one.
+    pub key: Option<Vec<u8>>,
+    /// The sender's name in metrics and warnings.
+    pub source: String,
+    uploads: Arc<Uploads>,
+    timezone: Timezone,
+    budget: Option<[OwnedSemaphorePermit; 2]>,
+}
+
+/// Returns the `source` label of a caller's records.
+fn source_name(caller: &Caller) -> String {
+    format!("http:{}", caller.name)
+}
+
+impl FromRequest<Arc<Shared>> for Upload {
+    type Rejection = Problem;
+
+    async fn from_request(request: Request, api: &Arc<Shared>) -> Result<Self, Problem> {
+        let (parts, body) = request.into_parts();
+        let (Some(uploads), Some(caller)) = (&api.uploads, parts.extensions.get::<Caller>()) else {
+            return Err(Problem::new(StatusCode::NOT_FOUND, "only cluster nodes ingest logs"));
+        };
+        let mut upload = Self {
+            records: Vec::new(),
+            key: parts.headers.get("idempotency-key").map(|key| key.as_bytes().to_vec()),
+            source: source_name(caller),
+            uploads: Arc::clone(uploads),
+            timezone: uploads.timezones.get(&*caller.name).cloned().unwrap_or_default(),
+            budget: None,
+        };
+        upload.read(&parts, body).await.map_err(|problem| upload.refuse(problem))?;
+        Ok(upload)
+    }
+}
+
+impl Upload {
+    /// Returns the node's gateway.
+    pub fn gateway(&self) -> &Gateway {
+        &self.uploads.gateway
+    }
+
+    /// Counts the request as refused, and returns the response.
+    pub fn refuse(&self, problem: Problem) -> Problem {
+        self.uploads.record_error(&self.source, &problem);
+        problem
+    }
+
+    /// Analyzes the records.
+    pub async fn submit(
+        &self,
+        durability: Durability,
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Outcome, Problem> {
+        let Self { records, source, timezone, .. } = self;
+        let request = gateway::Request { source, records, timezone, durability };
+        let outcome = match &self.key {
+            Some(key) => self.gateway().submit_once(request, key, on_rejection).await,
+            None => self.gateway().submit(request, on_rejection).await,
+        };
+        outcome.map_err(|error| {
+            let detail = format!("the records are not acknowledged, send them again: {error}");
+            Problem::new(StatusCode::SERVICE_UNAVAILABLE, detail)
+        })
+    }
+
+    /// Replaces the records by the result of `convert`, which runs on a blocking thread.
+    pub async fn convert<T: Send + 'static>(
+        &mut self,
+        convert: impl FnOnce(&[u8]) -> (Vec<u8>, T) + Send + 'static,
+    ) -> Result<T, Problem> {
+        let body = std::mem::take(&mut self.records);
+        let (records, rest) = blocking(move || convert(&body)).await?;
+        self.records = records;
+        Ok(rest)
+    }
+
+    async fn read(&mut self, parts: &Parts, body: Body) -> Result<(), Problem> {
+        let mut query = form_urlencoded::parse(parts.uri.query().unwrap_or_default().as_bytes());
+        if let Some((_, name)) = query.find(|(name, _)| name == "timezone") {
+            // A plus sign that was not escaped arrives as a space.
+            let timezone = name.replace(' ', "+").parse();
+            self.timezone =
+                timezone.map_err(|e: String| Problem::new(StatusCode::BAD_REQUEST, e))?;
+        }
+        let is_gzip = is_declared_gzip(&parts.headers)?;
+        let length = parts.headers.get(CONTENT_LENGTH).and_then(|n| n.to_str().ok()?.parse().ok());
+        if length.is_some_and(|length| length > MAX_BYTES) {
+            return Err(too_large());
+        }
+        let mut frames = body.into_data_stream();
+        while let Some(frame) = timeout(BODY_TIME, frames.next()).await.map_err(|_| stalled())? {
+            let frame = frame.map_err(|_| stalled())?;
+            if self.records.len() + frame.len() > MAX_BYTES {
+                return Err(too_large());
+            }
+            self.records.extend_from_slice(&frame);
+            if self.records.len() > SMALL_BYTES {
+                let is_plain = !is_gzip && !self.records.starts_with(&GZIP_MAGIC);
+                self.reserve(length.filter(|_| is_plain).unwrap_or(MAX_BYTES)).await;
+            }
+        }
+        // Some senders compress without declaring it.
+        if is_gzip || self.records.starts_with(&GZIP_MAGIC) {
+            self.decompress().await?;
+        }
+        Ok(())
+    }
+
+    async fn decompress(&mut self) -> Result<(), Problem> {
+        let compressed = Arc::new(std::mem::take(&mut self.records));
+        for limit in [SMALL_BYTES, MAX_BYTES] {
+            if limit > SMALL_BYTES {
+                self.reserve(limit).await;
+            }
+            let compressed = Arc::clone(&compressed);
+            let records = blocking(move || gunzip(&compressed, limit + 1)).await??;
+            if records.len() <= limit {
+                self.records = records;
+                return Ok(());
+            }
+        }
+        Err(too_large())
+    }
+
+    /// Waits for a share of the memory budget. A request does so once, so it cannot deadlock.
+    async fn reserve(&mut self, bytes: usize) {
+        if self.budget.is_none() {
+            let of_sender = self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;
+            let of_node = self.uploads.node_budget.acquire("", bytes as u32).await;
+            self.budget = Some([of_sender, of_node]);
+        }
+    }
+}
+
+async fn blocking<T: Send + 'static>(
+    work: impl FnOnce() -> T + Send + 'static,
+) -> Result<T, Problem> {
+    let result = tokio::task::spawn_blocking(work).await;
+    result.map_err(|error| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error.to_string()))
+}
+
+fn is_declared_gzip(headers: &HeaderMap) -> Result<bool, Problem> {
+    let encoding = headers.get(CONTENT_ENCODING).map_or("", |name| name.to_str().unwrap_or("?"));
+    match &*encoding.to_ascii_lowercase() {
+        "" | "identity" => Ok(false),
+        "gzip" | "x-gzip" => Ok(true),
+        other => {
+            let detail = format!("Content-Encoding {other:.20} is not supported: use gzip or none");
+            Err(Problem::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, detail))
+        }
+    }
+}
+
+fn gunzip(compressed: &[u8], limit: usize) -> Result<Vec<u8>, Problem> {
+    let mut records = Vec::new();
+    MultiGzDecoder::new(compressed).take(limit as u64).read_to_end(&mut records).map_err(|e| {
+        Problem::new(StatusCode::BAD_REQUEST, format!("the body is not valid gzip: {e}"))
+    })?;
+    Ok(records)
+}
+
+fn too_large() -> Problem {
+    let limit = MAX_BYTES >> 20;
+    let detail = format!("the uncompressed body exceeds {limit} MiB: send smaller batches");
+    Problem::new(StatusCode::PAYLOAD_TOO_LARGE, detail)
+}
+
+fn stalled() -> Problem {
+    let detail = "the body stalled or broke off, and nothing was analyzed: send it again";
+    Problem::new(StatusCode::REQUEST_TIMEOUT, detail)
+}

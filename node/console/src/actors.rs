@@ -1,0 +1,497 @@
+//! What runs within all nodes: problems first, then one tree for all, and one actor in full.
+
+use super::inspect::inspect;
+use super::look::{encoded, failed, fresh, icon, whole};
+use super::{Ask, Part, Sheet};
+use crate::Console;
+use admin::actor_admin::message::{ActorView, NodeActors};
+use flow::tree::Status;
+use maud::{Markup, html};
+use std::collections::BTreeMap;
+use std::time::Duration;
+use text::{list, number, plural, visible};
+
+/// Messages that may wait before that is told: a shard lets eight batches in.
+const MANY: u64 = 500;
+
+/// Failures within a minute that are a storm.
+const STORM: usize = 3;
+
+/// A failure is told for so long.
+const TOLD_MS: u64 = 10 * 60_000;
+
+/// Problems that are listed.
+const PROBLEMS: usize = 50;
+
+/// Actors of a list by what waits for them.
+const TOP: usize = 100;
+
+/// Room for all nodes in a row, and for one at most.
+const STRIP: f64 = 274.0;
+const EACH: f64 = 24.0;
+
+/// An actor with the name of its node.
+#[derive(Clone, Copy, Debug)]
+pub struct At<'a> {
+    /// The node.
+    pub node: &'a str,
+    /// The actor.
+    pub actor: &'a ActorView,
+}
+
+impl At<'_> {
+    /// How it is named in an address.
+    pub fn key(&self) -> String {
+        format!("{}/{}", self.node, self.actor.path)
+    }
+}
+
+/// An actor's place in the tree that all nodes have: shards are one.
+pub fn role(path: &str) -> String {
+    let steps = path.split('/').map(|step| step.split('[').next().unwrap_or_default());
+    steps.collect::<Vec<_>>().join("/")
+}
+
+/// What is wrong with an actor.
+#[derive(Clone, Debug)]
+pub struct Problem {
+    /// The worst first.
+    rank: u8,
+    /// Its shape and colour.
+    pub icon: &'static str,
+    pub class: &'static str,
+    /// In a word, and in a sentence.
+    pub word: &'static str,
+    pub text: String,
+}
+
+/// What is wrong with an actor, if something is.
+pub fn problem(actor: &ActorView) -> Option<Problem> {
+    let found = |rank, icon, class, word, text| Some(Problem { rank, icon, class, word, text });
+    let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
+    let last = actor.failures.first().filter(|failure| failure.ms_ago < TOLD_MS);
+    let why = || last.map_or_else(String::new, |last| visible(&last.reason));
+    match (&actor.status, actor.mailbox) {
+        (Status::Down, _) => found(0, "bad", "bad", "Down", why()),
+        (Status::Stopped, _) => found(1, "clock", "warn", "Stopped", "by somebody".into()),
+        (Status::Suspended, _) => {
+            let waits = actor.mailbox.map_or(0, |mailbox| mailbox.depth);
+            let text =
+                format!("by somebody; {} for it", plural(waits, "message waits", "messages wait"));
+            found(1, "clock", "warn", "Suspended", text)
+        }
+        (_, Some(box_)) if box_.depth > 0 && box_.handled > 0 && box_.per_second == 0.0 => {
+            let text = format!(
+                "{} and none was handled for 5 s",
+                plural(box_.depth, "message waits", "messages wait")
+            );
+            found(1, "bad", "bad", "Stuck", text)
+        }
+        (Status::Restarting, _) => found(2, "loop", "warn", "Restarting", why()),
+        _ if recent >= STORM => found(
+            3,
+            "warn",
+            "warn",
+            "Restart storm",
+            format!("{recent} in the last minute; {}", why()),
+        ),
+        (_, Some(box_)) if box_.depth >= MANY => {
+            let text = format!(
+                "{} messages wait, {:.0} are handled in a second",
+                number(box_.depth),
+                box_.per_second
+            );
+            found(4, "up", "warn", "Busy", text)
+        }
+        _ => {
+            let last = last?;
+            let ago = whole(Duration::from_millis(last.ms_ago / 10_000 * 10_000));
+            found(5, "loop", "soft", "Was restarted", format!("{ago} ago: {}", why()))
+        }
+    }
+}
+
+/// The page.
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
+    sheet(ask, &api.actors().await, api.now())
+}
+
+fn sheet(ask: &Ask, heard: &Heard, now: Duration) -> Sheet {
+    let Some(nodes) = &heard.value else {
+        let left = vec![html! { section.panel #tree { (failed(heard.error.as_deref())) } }.into()];
+        let head = html! { div.head #head { h1 { "Actors" } } }.into();
+        return Sheet { title: "Actors".into(), class: "actors", head, left, right: Vec::new() };
+    };
+    // Those of one region are side by side.
+    let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
+    nodes.sort_by(|a, b| (&a.region, &a.node).cmp(&(&b.region, &b.node)));
+    let nodes = &nodes[..];
+    let all: Vec<At<'_>> = nodes
+        .iter()
+        .flat_map(|node| node.actors.iter().flatten().map(|actor| At { node: &node.node, actor }))
+        .collect();
+    let mut problems: Vec<(At<'_>, Problem)> =
+        all.iter().filter_map(|at| Some((*at, problem(at.actor)?))).collect();
+    problems.sort_by(|(a, one), (b, other)| {
+        (one.rank, a.node, &a.actor.path).cmp(&(other.rank, b.node, &b.actor.path))
+    });
+    let on = ask.field("on").split_once('/');
+    let chosen = all.iter().find(|at| on == Some((at.node, &at.actor.path))).copied();
+    let chosen = chosen
+        .or_else(|| problems.first().map(|(at, _)| *at))
+        .or_else(|| all.iter().max_by_key(|at| at.actor.mailbox.map(|m| m.handled)).copied());
+    let left = vec![
+        lints(&problems, chosen, now, heard),
+        if ask.field("view") == "top" {
+            top(ask, &all, now, heard)
+        } else {
+            tree(ask, nodes, &all, now, heard)
+        },
+    ];
+    let right = chosen.map(|at| inspect(ask, at, &all, fresh(heard, now)));
+    Sheet {
+        title: "Actors".into(),
+        class: "actors",
+        head: head(nodes, all.len(), &problems),
+        left,
+        right: right.into_iter().collect(),
+    }
+}
+
+type Heard = super::sources::Heard<Vec<NodeActors>>;
+
+fn head(nodes: &[&NodeActors], all: usize, problems: &[(At<'_>, Problem)]) -> Part {
+    let bad = problems.iter().filter(|(_, problem)| problem.rank < 5).count() as u64;
+    let count = plural(all as u64, "actor", "actors");
+    let headline = match bad {
+        0 => format!("All {count} are well"),
+        bad => format!(
+            "{} of {count} {}",
+            number(bad),
+            if bad == 1 { "needs attention" } else { "need attention" }
+        ),
+    };
+    let silent = nodes.iter().filter(|node| node.actors.is_err());
+    let silent: Vec<String> = silent.map(|node| node.node.clone()).collect();
+    html! {
+        div.head #head { div {
+            h1 { (headline) }
+            p.lede {
+                "All " (plural(nodes.len() as u64, "node runs", "nodes run"))
+                " the same tree, so it is shown once, with one column per node."
+                @if !silent.is_empty() { " " b { (list(&silent)) } " can't be reached." }
+            }
+        } }
+    }
+    .into()
+}
+
+/// The address of an actor on this page.
+fn link(at: &At<'_>) -> String {
+    format!("/actors?on={}", encoded(&at.key()))
+}
+
+/// A path without its root, as it is read.
+pub fn short(path: &str) -> String {
+    path.split('/').skip(1).collect::<Vec<_>>().join(" / ")
+}
+
+fn lints(
+    problems: &[(At<'_>, Problem)],
+    chosen: Option<At<'_>>,
+    now: Duration,
+    heard: &Heard,
+) -> Part {
+    html! {
+        section.panel #lints aria-labelledby="lints-title" {
+            header { h2 #lints-title { "Problems" }
+                span.more { "found by themselves, the worst first" } (fresh(heard, now)) }
+            @if problems.is_empty() { p.none {
+                "None. What is stuck, restarts or falls behind appears \
+                                                here." } }
+            ol.lints #problems data-hold { @for (at, problem) in problems.iter().take(PROBLEMS) {
+                @let is = chosen.is_some_and(|chosen| chosen.key() == at.key());
+                li id={ "lint-" (at.key()) } tabindex="-1" data-row
+                    aria-current=[is.then_some("true")] {
+                    (icon(problem.icon, problem.class)) b { (problem.word) }
+                    a href=(link(at)) { (at.node) " / " (short(&at.actor.path)) }
+                    span { (problem.text) }
+                }
+            } }
+        }
+    }
+    .into()
+}
+
+/// Whether a path has all words that somebody typed.
+fn reads(ask: &Ask, node: &str, path: &str) -> bool {
+    let words = ask.field("q").to_lowercase();
+    words.split_whitespace().all(|word| node.contains(word) || path.to_lowercase().contains(word))
+}
+
+fn bar_of_tree(ask: &Ask, now: Duration, heard: &Heard) -> Markup {
+    let views = [("", "All nodes"), ("top", "Busiest")];
+    html! {
+        header {
+            h2 #tree-title { "Supervision tree" }
+            form.find-actor role="search" action="/actors" {
+                @if ask.field("view") == "top" { input type="hidden" name="view" value="top"; }
+                input.ask type="search" name="q" data-filter value=(ask.field("q"))
+                    placeholder="Filter: eu-1 detectors" aria-label="Filter actors";
+            }
+            nav.chips aria-label="View" { @for (view, name) in views {
+                a.chip aria-current=[(ask.field("view") == view).then_some("true")]
+                    href=(if view.is_empty() { "/actors".into() } else {
+                        format!("/actors?view={view}") }) {
+                    (name) }
+            } }
+            (fresh(heard, now))
+        }
+    }
+}
+
+/// All actors of one place in the tree.
+fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
+    let mut roles: Vec<(String, Vec<At<'_>>)> = Vec::new();
+    let mut places: BTreeMap<String, usize> = BTreeMap::new();
+    for at in all.iter().filter(|at| reads(ask, at.node, &at.actor.path)) {
+        let role = role(&at.actor.path);
+        let place = *places.entry(role.clone()).or_insert(roles.len());
+        match roles.get_mut(place) {
+            Some((_, actors)) => actors.push(*at),
+            None => roles.push((role, vec![*at])),
+        }
+    }
+    html! {
+        section.panel #tree aria-labelledby="tree-title" {
+            (bar_of_tree(ask, now, heard))
+            div.scroll { table.tree {
+                thead { tr {
+                    th scope="col" { "Actor" } th.r scope="col" { "Actors" }
+                    th scope="col" { (regions(nodes)) }
+                    th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
+                    th.r scope="col" { "ms each" } th.r scope="col" { "Restarts" }
+                } }
+                tbody { @for (role, actors) in &roles { (row(role, actors, nodes)) } }
+            } }
+            div.foot { ul.key { li { i.v {} "height: messages that wait" } li { i.w {}
+                "has a problem" }
+                li { i.n {} "no response" } } }
+        }
+    }
+    .into()
+}
+
+/// How wide a node's column is, with what stands between regions.
+fn width(nodes: &[&NodeActors]) -> f64 {
+    (STRIP / nodes.len().max(1) as f64).min(EACH)
+}
+
+/// The regions, each above its nodes.
+fn regions(nodes: &[&NodeActors]) -> Markup {
+    let mut names: Vec<(&str, usize)> = Vec::new();
+    for node in nodes {
+        match names.last_mut().filter(|(name, _)| *name == node.region) {
+            Some((_, count)) => *count += 1,
+            None => names.push((&node.region, 1)),
+        }
+    }
+    let each = width(nodes);
+    let mut at = 0.0;
+    let places: Vec<(f64, f64, &str)> = names
+        .into_iter()
+        .map(|(name, count)| {
+            let (from, wide) = (at, count as f64 * each - 3.0);
+            at += count as f64 * each;
+            (from, wide, name)
+        })
+        .collect();
+    html! {
+        svg.by-region width=(STRIP) height="18" role="img" aria-label="by node" {
+            @for (from, wide, name) in places {
+                text x=(format!("{from:.1}")) y="11" { (name) }
+                rect x=(format!("{from:.1}")) y="15" width=(format!("{wide:.1}")) height="2" {}
+            }
+        }
+    }
+}
+
+fn row(role: &str, actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
+    let depth = role.matches('/').count().min(5) + 1;
+    let mailboxes = || actors.iter().filter_map(|at| at.actor.mailbox);
+    let waiting: u64 = mailboxes().map(|mailbox| mailbox.depth).sum();
+    let rate: f64 = mailboxes().map(|mailbox| mailbox.per_second).sum();
+    let each = mailboxes().map(|mailbox| mailbox.handling_ms).fold(0.0, f64::max);
+    let restarts: u64 = actors.iter().map(|at| at.actor.restarts).sum();
+    let worst = actors.iter().filter_map(|at| Some((at, problem(at.actor)?)));
+    let worst = worst.filter(|(_, p)| p.rank < 5).min_by_key(|(_, p)| p.rank);
+    let name = role.rsplit('/').next().unwrap_or_default();
+    let link = worst.as_ref().map(|(at, _)| **at).or(actors.first().copied()).map(|at| link(&at));
+    html! {
+        tr id={ "role-" (role) } tabindex="-1" data-row class={ "l" (depth) } {
+            th scope="row" { span.node { a.name href=[link] { (visible(name)) }
+                @if let Some((at, problem)) = &worst {
+                    span class={ "tagline " (problem.class) } { (icon(problem.icon, "")) (at.node) }
+                } } }
+            td.r { (number(actors.len() as u64)) }
+            td { (strip(actors, nodes)) }
+            @if mailboxes().next().is_some() {
+                td.r { @if waiting > 0 { (number(waiting)) } @else { span.zero { "0" } } }
+                td.r { @if rate >= 0.1 { (format!("{rate:.1}")) } @else { span.zero { "0" } } }
+                td.r { @if each > 0.0 { (format!("{each:.1}")) } }
+            } @else { td {} td {} td {} }
+            td.r { @if restarts > 0 { (number(restarts)) } @else { span.zero { "0" } } }
+        }
+    }
+}
+
+/// A column for each node: how much waits there, drawn as its height.
+fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
+    let each = width(nodes);
+    // Those of one node follow each other.
+    let by_node = actors.chunk_by(|a, b| a.node == b.node);
+    let by_node: BTreeMap<&str, &[At<'_>]> = by_node.map(|own| (own[0].node, own)).collect();
+    let bar = |node: &NodeActors| {
+        let own = || by_node.get(&*node.node).copied().unwrap_or_default().iter();
+        let waits: u64 = own().filter_map(|at| Some(at.actor.mailbox?.depth)).sum();
+        let bad =
+            own().filter_map(|at| problem(at.actor)).filter(|p| p.rank < 5).min_by_key(|p| p.rank);
+        // Twice as much is a little higher.
+        let height = (1.0 + 2.0 * (waits as f64 + 1.0).log2()).min(16.0);
+        let class = match bad.map(|problem| problem.class) {
+            Some("bad") => "bad",
+            Some(_) => "warn",
+            None => "v",
+        };
+        (class, if class == "v" { height } else { height.max(8.0) }, own().next().is_some())
+    };
+    html! {
+        svg.strip viewBox=(format!("0 0 {STRIP} 18")) width=(STRIP) height="18" aria-hidden="true" {
+            @for (n, node) in nodes.iter().enumerate() {
+                @let (class, height, there) = bar(node);
+                @let x = format!("{:.1}", n as f64 * each);
+                @let wide = format!("{:.1}", (each - 2.0).max(1.0));
+                @if node.actors.is_err() {
+                    rect.off x=(x) y="1" width=(wide) height="16" {}
+                } @else if there {
+                    rect.t x=(x) y="1" width=(wide) height="16" {}
+                    rect class=(class) x=(x) y=(format!("{:.1}", 17.0 - height)) width=(wide)
+                        height=(format!("{height:.1}")) { title { (node.node) } }
+                }
+            }
+        }
+    }
+}
+
+/// The actors for which most waits.
+fn top(ask: &Ask, all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
+    let mut busiest: Vec<&At<'_>> = all
+        .iter()
+        .filter(|at| at.actor.mailbox.is_some() && reads(ask, at.node, &at.actor.path))
+        .collect();
+    let rank = |at: &&At<'_>| {
+        let mailbox = at.actor.mailbox.unwrap_or_default();
+        (mailbox.depth, (mailbox.per_second * mailbox.handling_ms) as u64)
+    };
+    busiest.sort_by_key(|at| std::cmp::Reverse(rank(at)));
+    html! {
+        section.panel #tree aria-labelledby="tree-title" {
+            (bar_of_tree(ask, now, heard))
+            div.scroll { table.rank {
+                thead { tr { th scope="col" { "Actor" } th scope="col" { "Node" }
+                    th.r scope="col" { "Waiting" } th.r scope="col" { "Msgs/s" }
+                    th.r scope="col" { "ms each" } th.r scope="col" { "Restarts" } } }
+                tbody #busiest data-hold { @for at in busiest.into_iter().take(TOP) {
+                    @let mailbox = at.actor.mailbox.unwrap_or_default();
+                    tr id={ "top-" (at.key()) } tabindex="-1" data-row {
+                        th scope="row" { a.name href=(link(at)) { (short(&at.actor.path)) } }
+                        td { (at.node) } td.r { (number(mailbox.depth)) }
+                        td.r { (format!("{:.1}", mailbox.per_second)) }
+                        td.r { (format!("{:.2}", mailbox.handling_ms)) }
+                        td.r { (number(at.actor.restarts)) }
+                    }
+                } }
+            } }
+        }
+    }
+    .into()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use admin::actor_admin::message::{FailureView, Mailbox};
+    use regions::roles::Role;
+
+    #[test]
+    fn problems_are_found_by_themselves() {
+        let well = ActorView {
+            path: "node/detection/shard[1]/detectors/bayes".into(),
+            status: Status::Up,
+            restarts: 0,
+            failures: Vec::new(),
+            mailbox: Some(Mailbox { handled: 9, per_second: 1.0, ..Mailbox::default() }),
+            state: None,
+            state_age_ms: 0,
+        };
+        let word = |actor: &ActorView| problem(actor).map(|problem| problem.word);
+        assert_eq!(role(&well.path), "node/detection/shard/detectors/bayes");
+        assert_eq!(word(&well), None);
+        let mailbox = Some(Mailbox { depth: 3, handled: 9, ..Mailbox::default() });
+        assert_eq!(word(&ActorView { mailbox, ..well.clone() }), Some("Stuck"));
+        assert_eq!(word(&ActorView { status: Status::Down, ..well.clone() }), Some("Down"));
+        let mailbox = Some(Mailbox { depth: 3, handled: 9, ..Mailbox::default() });
+        let held = ActorView { status: Status::Suspended, mailbox, ..well.clone() };
+        assert_eq!(word(&held), Some("Suspended"));
+        let failures = vec![FailureView { ms_ago: 5, reason: "NaN".into() }; 3];
+        assert_eq!(word(&ActorView { failures, ..well }), Some("Restart storm"));
+    }
+
+    /// How long this thread was on a processor: other tests run beside it.
+    fn on_processor() -> Duration {
+        let told = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap();
+        Duration::from_nanos(told.split(' ').next().unwrap().parse().unwrap())
+    }
+
+    #[test]
+    fn a_hundred_thousand_actors_are_a_small_page_and_a_quick_one() {
+        let actor = |n: usize| ActorView {
+            path: format!("node/detection/shard[{}]/detectors/{}", n / 5, ["a", "b", "c"][n % 3]),
+            status: if n % 100 == 7 { Status::Down } else { Status::Up },
+            restarts: n as u64,
+            failures: Vec::new(),
+            mailbox: Some(Mailbox { depth: n as u64, handled: 9, ..Mailbox::default() }),
+            state: Some(r#"{"alive":true}"#.into()),
+            state_age_ms: 0,
+        };
+        let node = |n: usize| NodeActors {
+            node: format!("eu-{n}"),
+            region: format!("r{}", n / 50),
+            actors: Ok((0..500).map(actor).collect()),
+        };
+        let nodes: Vec<NodeActors> = (0..200).map(node).collect();
+        let query = BTreeMap::new();
+        let ask = Ask {
+            page: "/actors",
+            section: "/actors",
+            finding: None,
+            query,
+            role: Role::Viewer,
+            who: None,
+        };
+        let few = Heard { value: Some(nodes[..20].to_vec().into()), ..Heard::default() };
+        let heard = Heard { value: Some(nodes.into()), ..Heard::default() };
+        let timed = |heard: &Heard| {
+            let begun = on_processor();
+            (sheet(&ask, heard, Duration::ZERO), on_processor() - begun)
+        };
+        let ((_, least), (sheet, took)) = (timed(&few), timed(&heard));
+        let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
+        assert!(sheet.head.0.contains("100,000 actors"), "{:?}", sheet.head);
+        // Ten times as many take ten times as long, however fast the machine is.
+        assert!(
+            bytes < 300 << 10 && took < least * 25,
+            "{bytes} B in {took:?}, a tenth in {least:?}"
+        );
+    }
+}

@@ -1,0 +1,286 @@
+//! What stands around every page: its head, the bar with all pages on top, and the keys.
+
+use super::look::icon;
+use super::others::others;
+use super::{Ask, Part, Sheet};
+use crate::Console;
+use axum::body::to_bytes;
+use axum::extract::Request;
+use axum::http::header::{
+    CONTENT_SECURITY_POLICY, CONTENT_TYPE, COOKIE, HeaderMap, REFERRER_POLICY,
+};
+use axum::http::{HeaderName, StatusCode, Uri};
+use axum::middleware::Next;
+use axum::response::{Html, IntoResponse, Redirect, Response};
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+use regions::control_log::access::Caller;
+
+/// Shapes of all icons.
+const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
+
+/// The flame of the mark, in a square of 24.
+const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
+                     C10 8.5 10.5 5 12 2z";
+
+/// Bytes of an error that is told on a page.
+const TOLD_BYTES: usize = 64 << 10;
+
+/// A page in the bar.
+pub struct Place {
+    pub path: &'static str,
+    pub name: &'static str,
+    pub icon: &'static str,
+    /// The key that leads there, after `g`.
+    key: &'static str,
+    /// Whether a single run has it, too.
+    alone: bool,
+}
+
+const PLACES: &[Place] = &[
+    Place { path: "/", name: "Overview", icon: "home", key: "o", alone: true },
+    Place { path: "/threats", name: "Threats", icon: "eye", key: "t", alone: true },
+    Place { path: "/actors", name: "Actors", icon: "tree", key: "a", alone: false },
+    Place { path: "/cluster", name: "Cluster", icon: "net", key: "c", alone: false },
+    Place { path: "/models", name: "Models", icon: "model", key: "m", alone: false },
+    Place { path: "/responses", name: "Responses", icon: "act", key: "r", alone: false },
+    Place { path: "/forecast", name: "Forecast", icon: "up", key: "f", alone: false },
+    Place { path: "/chaos", name: "Chaos", icon: "loop", key: "h", alone: false },
+    Place { path: "/audit", name: "Audit", icon: "ask", key: "u", alone: true },
+];
+
+/// The pages that there are.
+pub fn places(api: &Console) -> impl Iterator<Item = &'static Place> + Clone {
+    let (in_cluster, simulates) = (api.findings().cluster().is_some(), api.experiments().is_some());
+    let there = PLACES.iter().filter(move |place| in_cluster || place.alone);
+    there.filter(move |place| simulates || place.path != "/chaos")
+}
+
+pub(super) fn mark() -> Markup {
+    html! {
+        svg viewBox="0 0 24 24" width="22" height="22" aria-hidden="true" {
+            path d=(FLAME) {}
+            path.base d="M4 22h16" {}
+        }
+    }
+}
+
+/// The colours that somebody chose.
+fn theme(headers: &HeaderMap) -> Option<&'static str> {
+    let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
+    let mut all = cookies.flat_map(|value| value.split(';')).map(str::trim);
+    all.find_map(|one| match one {
+        "watchfire-theme=dark" => Some("dark"),
+        "watchfire-theme=light" => Some("light"),
+        _ => None,
+    })
+}
+
+/// The head of each page.
+fn head(title: &str, own: &Markup) -> Markup {
+    html! {
+        head {
+            meta charset="utf-8";
+            meta name="viewport" content="width=device-width, initial-scale=1";
+            title #title { (title) " · Watchfire" }
+            link rel="icon" href="/icon.svg";
+            link rel="stylesheet" href=(*super::STYLE_AT);
+            (own)
+        }
+    }
+}
+
+/// Forms tell where they come from, which pages without a referrer hide from their own server, too.
+const REFERRER: (HeaderName, &str) = (REFERRER_POLICY, "same-origin");
+
+/// A page without the bar, with forms.
+pub(super) fn alone(title: &str, headers: &HeaderMap, body: &Markup) -> Response {
+    ([REFERRER], Html(outside(title, headers, body).into_string())).into_response()
+}
+
+/// A page without the bar, as for those who are not signed in yet.
+pub fn outside(title: &str, headers: &HeaderMap, body: &Markup) -> Markup {
+    html! {
+        (DOCTYPE)
+        html lang="en" data-theme=[theme(headers)] { (head(title, &html! {})) body { (body) } }
+    }
+}
+
+/// What went wrong, as a page.
+pub fn problem(status: StatusCode, detail: &str) -> Response {
+    let body = html! {
+        main.narrow {
+            (mark())
+            h1 { (status.canonical_reason().unwrap_or("Error")) }
+            p { (detail) }
+            div.acts { a.btn href="/" { "Overview" } }
+        }
+    };
+    (status, Html(outside("Error", &HeaderMap::new(), &body).into_string())).into_response()
+}
+
+/// Leads those who are not signed in to where they sign in, and back; other errors are pages.
+pub async fn lead(uri: Uri, request: Request, next: Next) -> Response {
+    let response = next.run(request).await;
+    let is_problem = response
+        .headers()
+        .get(CONTENT_TYPE)
+        .is_some_and(|kind| kind.as_bytes() == api::PROBLEM.as_bytes() && uri.path() != "/live");
+    if !is_problem {
+        return response;
+    }
+    if response.status() == StatusCode::UNAUTHORIZED {
+        let to = uri.path_and_query().map_or("/", |to| to.as_str());
+        return Redirect::to(&format!("/sign-in?to={}", super::look::encoded(to))).into_response();
+    }
+    let (status, bytes) = (response.status(), to_bytes(response.into_body(), TOLD_BYTES).await);
+    let told: serde_json::Value =
+        serde_json::from_slice(&bytes.unwrap_or_default()).unwrap_or_default();
+    problem(status, told["detail"].as_str().unwrap_or_default())
+}
+
+/// A page with the bar.
+pub(super) fn page(
+    api: &Console,
+    ask: &Ask,
+    caller: &Caller,
+    headers: &HeaderMap,
+    uri: &Uri,
+    lights: &Part,
+    sheet: &Sheet,
+) -> Response {
+    let others = others(api, headers);
+    let origins: String = others.iter().map(|(_, origin)| format!(" {origin}")).collect();
+    // As everywhere, but that it is looked whether other nodes are there.
+    let policy = format!(
+        "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'{origins}; \
+         img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
+    );
+    let places = places(api);
+    let own = html! { script src=(*super::SCRIPT_AT) defer {} };
+    let page = html! {
+        (DOCTYPE)
+        html lang="en" data-theme=[theme(headers)] {
+            (head(&sheet.title, &own))
+            body {
+                a.skip href="#main" { "Skip to content" }
+                (ICONS)
+                header.top {
+                    a.brand href="/" aria-label="Watchfire" { (mark()) span { "Watchfire" } }
+                    nav.nav #nav aria-label="Pages" {
+                        @for place in places.clone() {
+                            @let current = (ask.section == place.path).then_some("page");
+                            a href=(place.path) aria-current=[current] data-go=(place.key) {
+                                (icon(place.icon, "")) (place.name)
+                            }
+                        }
+                    }
+                    (PreEscaped(&*lights.0))
+                    span.fresh #link role="status" { "live" }
+                    a.icon href="/search" data-dialog="find" aria-label="Search"
+                        title="Search (Ctrl K)" { (icon("find", "")) }
+                    button.icon #theme aria-label="Light or dark" { (icon("theme", "")) }
+                    a.icon href="/me" aria-label={ "Signed in as " (caller.name) }
+                        title={ (caller.name) ", " (caller.role) } { (icon("user", "")) }
+                }
+                (lost(&others))
+                (main(sheet))
+                (told(api, caller, uri))
+                (keys(places))
+                (find())
+            }
+        }
+    };
+    let policy = [(CONTENT_SECURITY_POLICY, policy)];
+    ([REFERRER], policy, Html(page.into_string())).into_response()
+}
+
+fn main(sheet: &Sheet) -> Markup {
+    let text = |part: &Part| PreEscaped(part.0.to_string());
+    html! {
+        main #main {
+            (text(&sheet.head))
+            div class={ "cols " (sheet.class) } {
+                div.stack { @for part in &sheet.left { (text(part)) } }
+                @if !sheet.right.is_empty() {
+                    div.stack { @for part in &sheet.right { (text(part)) } }
+                }
+            }
+        }
+    }
+}
+
+/// What was just done, with a way back.
+fn told(api: &Console, caller: &Caller, uri: &Uri) -> Markup {
+    let address = uri.path_and_query().map_or("/", |all| all.as_str());
+    let (back, token) = address.split_once("done=").unwrap_or((address, ""));
+    let done = api.done.words(&caller.name, token);
+    html! {
+        div.toast #told role="status" hidden[done.is_none()] {
+            @if let Some((words, can_go_back)) = done {
+                span { (words) }
+                @if can_go_back {
+                    form method="post" action="/do/undo" {
+                        input type="hidden" name="token" value=(token);
+                        input type="hidden" name="back" value=(back.trim_end_matches(['?', '&']));
+                        button.btn data-key="u" { "Undo " kbd { "u" } }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// What is told when this node is gone: where the others are.
+fn lost(others: &[(String, String)]) -> Markup {
+    html! {
+        div.lost #lost hidden role="alert" {
+            (icon("warn", ""))
+            p { b { "Connection lost." } " " span data-told {} }
+            @for (name, origin) in others {
+                a.btn.small hidden data-other=(origin) href=(origin) { "Go on at " (name) }
+            }
+        }
+    }
+}
+
+/// Where one searches from any page.
+fn find() -> Markup {
+    html! {
+        dialog #find closedby="any" aria-label="Search" {
+            form role="search" action="/search" { label.query {
+                (icon("find", "")) span.sr { "Search" }
+                input type="search" name="q" autofocus autocomplete="off" spellcheck="false"
+                    placeholder="an address, an account, a node, a page";
+            } }
+            div role="status" {}
+        }
+    }
+}
+
+/// The keys, for those who ask for them.
+fn keys<'a>(places: impl Iterator<Item = &'a Place>) -> Markup {
+    html! {
+        dialog #help closedby="any" aria-labelledby="help-title" {
+            h2 #help-title { "Keyboard shortcuts" }
+            dl.keys {
+                div {
+                    dt { kbd { "g" } }
+                    dd {
+                        "then "
+                        @for place in places { kbd { (place.key) } " " (place.name) " " }
+                    }
+                }
+                div { dt { kbd { "j" } " " kbd { "k" } } dd { "Next and previous row" } }
+                div { dt { kbd { "Enter" } } dd { "Open the row" } }
+                div { dt { kbd { "Ctrl" } " " kbd { "K" } } dd { "Search everything" } }
+                div { dt { kbd { "/" } } dd { "Filter this page" } }
+                div { dt { kbd { "z" } } dd { "Hold live updates; again to go on" } }
+                div { dt { kbd { "?" } } dd { "Show this list" } }
+            }
+            form.acts method="dialog" {
+                label { input #single type="checkbox" checked; " Single-letter shortcuts" }
+                button.btn { "Close " kbd { "Esc" } }
+            }
+        }
+    }
+}

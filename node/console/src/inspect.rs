@@ -1,0 +1,183 @@
+//! One actor in full: what it does, what it shows of itself, and how it failed.
+
+use super::actors::{At, problem, short};
+use super::cluster::reason;
+use super::look::{encoded, icon, whole};
+use super::{Ask, Part};
+use flow::supervision::Strategy;
+use flow::tree::Status;
+use maud::{Markup, html};
+use pipeline::supervision_tree::{bears_restart, bears_stop, policy_above};
+use regions::roles::Resource;
+use serde_json::Value;
+use std::time::Duration;
+use text::{cut, number, plural, visible};
+
+/// Fields of an actor's state that are shown, and failures.
+const FIELDS: usize = 40;
+const FAILURES: usize = 6;
+
+const fn word(strategy: Strategy) -> &'static str {
+    match strategy {
+        Strategy::OneForOne => "it alone is restarted",
+        Strategy::RestForOne => "those that rest on it are restarted, too",
+        Strategy::OneForAll => "all beside it are restarted, too",
+    }
+}
+
+/// The panel.
+pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
+    let actor = at.actor;
+    let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
+    let policy = policy_above(&actor.path);
+    let mailbox = actor.mailbox;
+    let others = all.iter().filter(|other| other.actor.path == actor.path && other.node != at.node);
+    let to = |node: &str, path: &str| {
+        format!(
+            "/actors?on={}{}",
+            encoded(&format!("{node}/{path}")),
+            if ask.field("view") == "top" { "&view=top" } else { "" }
+        )
+    };
+    html! {
+        aside.panel.inspect #inspect data-of=(at.key()) aria-labelledby="inspect-title" {
+            div.body.stack {
+                header.inspected {
+                    div {
+                        p.path { (at.node) " / "
+                            @if !parent.is_empty() { a href=(to(at.node, parent)) { (short(parent))
+                                } " /" } }
+                        h2 #inspect-title { (visible(name)) }
+                    }
+                    (fresh)
+                }
+                @if let Some(problem) = problem(actor) {
+                    p class={ "say " (problem.class) } { (icon(problem.icon, problem.class))
+                        span { b { (problem.word) ". " } (problem.text) } }
+                }
+                dl.facts {
+                    dt { "Status" } dd { (actor.status.name()) }
+                    @if let Some(mailbox) = mailbox {
+                        dt { "Waiting" } dd { b { (number(mailbox.depth)) } ", at most "
+                            (number(mailbox.most)) }
+                        dt { "Handles" } dd { (format!("{:.1} a second, {:.2} ms each",
+                            mailbox.per_second,
+                            mailbox.handling_ms)) }
+                        dt { "Handled" } dd { (number(mailbox.handled))
+                            @if mailbox.lost > 0 { ", " b.warn { (number(mailbox.lost)) " lost" } }
+                                }
+                    }
+                    dt { "Restarts" } dd { (number(actor.restarts)) }
+                    @if let Some(policy) = policy {
+                        dt { "If it fails" } dd { (word(policy.strategy)) @if
+                            policy.intensity.restarts == 0 {
+                            "; it ends the node, which its service starts again" } @else {
+                            "; more than " (policy.intensity.restarts) " times in "
+                            (whole(policy.intensity.window)) " end what is above" } }
+                    }
+                }
+                (acts(ask, at))
+                (state(actor.state.as_deref(), actor.state_age_ms))
+                @if !actor.failures.is_empty() {
+                    h3 { "Last failures" }
+                    ul.failures { @for failure in actor.failures.iter().take(FAILURES) { li {
+                        span.soft { (whole(Duration::from_millis(failure.ms_ago / 10_000 * 10_000)))
+                            " ago" }
+                        " " (visible(&cut(&failure.reason, 300))) } } }
+                }
+                p.note { "On other nodes: " @for other in others {
+                    a href=(to(other.node, &actor.path)) { (other.node) } " " } }
+            }
+        }
+    }
+    .into()
+}
+
+/// What can be done with it, each with what will happen.
+fn acts(ask: &Ask, at: At<'_>) -> Markup {
+    let path = &at.actor.path;
+    // Loops take their work by themselves.
+    let gets_messages = path.contains("/detection/") || path.contains("/response/");
+    let is_detector = path.contains("/detectors/");
+    let suspended = "It takes no new messages. They wait, and nothing is lost.";
+    let behind = match (is_detector, bears_restart(path)) {
+        (true, _) => "Verdicts come without its vote, some milliseconds later.",
+        (false, true) => "What depends on it waits until it goes on.",
+        (false, false) => "The node judges no event until it goes on; senders wait.",
+    };
+    let mut all: Vec<(&str, &str, Vec<&str>)> = Vec::new();
+    if at.actor.status == Status::Stopped {
+        all.push(("start", "Start", vec!["Its supervisor starts it, within a second."]));
+    } else if at.actor.status == Status::Suspended {
+        all.push(("resume", "Resume", vec!["It handles what waits, in its order."]));
+    } else if gets_messages && at.actor.mailbox.is_some() {
+        all.push(("suspend", "Suspend", vec![suspended, behind]));
+    }
+    if bears_restart(path) && at.actor.status != Status::Stopped {
+        let alone = "It alone is ended and started again, within a second.";
+        all.push(("restart", "Restart", vec![alone, "A message that it works on is lost."]));
+    }
+    if bears_stop(path) && at.actor.status != Status::Stopped {
+        let until = "It ends, and stays so until somebody starts it or the node starts anew.";
+        let without = if is_detector {
+            "Verdicts come without its vote; with fewer than two voters the rules decide."
+        } else {
+            "There are no new forecasts from this node."
+        };
+        all.push(("stop", "Stop", vec![until, without]));
+    }
+    let may = ask.may(Resource::Members);
+    html! {
+        @if !all.is_empty() { div.do {
+            h3 { "Actions" }
+            @for (act, name, plan) in &all { details name="act" {
+                summary { span { (name) } i { (plan[0].split('.').next().unwrap_or_default()) } }
+                form.stack method="post" action="/do/act" {
+                    input type="hidden" name="node" value=(at.node);
+                    input type="hidden" name="path" value=(path);
+                    input type="hidden" name="act" value=(act);
+                    input type="hidden" name="back" value={ "/actors?on=" (encoded(&at.key())) };
+                    div.plan { h3 { "What will happen" } ul { @for step in plan { li { (step) } } }
+                        }
+                    (reason("it hangs since noon"))
+                    div.acts { button.btn.main disabled[!may] { (name) " on " (at.node) } }
+                }
+            } }
+            @if !may { p.soft { "Your role " (ask.role) " may look; a platform operator may act." }
+                }
+        } }
+    }
+}
+
+/// What an actor says of itself, which is JSON.
+fn state(state: Option<&str>, age_ms: u64) -> Markup {
+    let Some(Value::Object(fields)) = state.and_then(|state| serde_json::from_str(state).ok())
+    else {
+        return html! {};
+    };
+    let text = |value: &Value| match value {
+        Value::Number(n) => n.as_u64().map_or_else(|| n.to_string(), number),
+        Value::String(text) => visible(text),
+        Value::Null => "–".into(),
+        Value::Object(all) if all.is_empty() => "none".into(),
+        Value::Array(all) if all.is_empty() => "none".into(),
+        other => visible(&cut(&other.to_string(), 200)),
+    };
+    let shown = |value: &Value| match value {
+        Value::Object(all) if !all.is_empty() => html! {
+            details { summary { (plural(all.len() as u64, "entry", "entries")) }
+                @for (name, value) in all { p { b { (visible(name)) } " " (text(value)) } } }
+        },
+        other => html! { (text(other)) },
+    };
+    html! {
+        h3 { "What it says" @if age_ms > 5_000 {
+            " " span.soft { (whole(Duration::from_millis(age_ms))) " ago" } } }
+        dl.facts { @for (name, value) in fields.iter().take(FIELDS) {
+            dt { (visible(&name.replace('_', " "))) } dd { (shown(value)) }
+        } }
+        @if fields.len() > FIELDS {
+            p.note { (plural((fields.len() - FIELDS) as u64, "field more", "fields more")) }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+//! Small things that all pages are made of: icons, severities, times, and how old something is.
+
+use super::sources::Heard;
+use jiff::Timestamp as Instant;
+use maud::{Markup, html};
+use std::collections::BTreeSet;
+use std::time::Duration;
+use text::{duration, severity_key, time, visible};
+use threat::{Severity, Text, Timestamp};
+
+/// The same of what seldom changes, and is asked for four times a minute.
+const SELDOM: Duration = Duration::from_secs(40);
+
+/// Older news is told to be old: nodes are asked each second, and may take two to answer.
+const FRESH: Duration = Duration::from_secs(5);
+
+/// An icon of the page's own set.
+pub fn icon(name: &str, class: &str) -> Markup {
+    html! {
+        svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
+    }
+}
+
+/// A yes or a no with its word for those who do not see it.
+pub fn yes(is: bool) -> Markup {
+    let (name, class, word) = if is { ("ok", "ok", "yes") } else { ("bad", "bad", "no") };
+    html! { (icon(name, class)) span.sr { (word) } }
+}
+
+/// A severity as a word with its mark.
+pub fn sev(severity: Severity) -> Markup {
+    html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
+}
+
+/// The same in a headline.
+pub fn badge(severity: Severity) -> Markup {
+    html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
+}
+
+/// How old what is shown is: a quiet dot, until it is older than it should be.
+pub fn age(age: Option<Duration>) -> Markup {
+    match age {
+        Some(age) if age < FRESH => html! {
+            span.fresh title="live" { span.sr { "live" } }
+        },
+        Some(age) => html! { span.fresh.stale { (whole(age)) " old" } },
+        None => html! { span.fresh.cut { "nothing heard" } },
+    }
+}
+
+/// How old something is that is asked for four times a minute.
+pub fn fresh_enough<T>(heard: &Heard<T>, now: Duration) -> Markup {
+    let old = heard.value.as_ref().map(|_| now.saturating_sub(heard.at));
+    age(old.map(|old| if old < SELDOM { Duration::ZERO } else { old }))
+}
+
+/// How old something heard is at `now`.
+pub fn fresh<T>(heard: &Heard<T>, now: Duration) -> Markup {
+    age(heard.value.as_ref().map(|_| now.saturating_sub(heard.at)))
+}
+
+/// A length of time in whole units, so that its text seldom changes.
+pub fn whole(length: Duration) -> String {
+    match length.as_secs() {
+        secs @ 0..60 => format!("{secs} s"),
+        secs @ 60..3_600 => format!("{} min", secs / 60),
+        secs => duration((secs / 60 * 60) as f64),
+    }
+}
+
+/// Milliseconds since something was heard, to a tenth of a second while that is little.
+pub fn ago(ms: u64) -> String {
+    if ms < 10_000 { format!("{:.1} s", ms as f64 / 1e3) } else { whole(Duration::from_millis(ms)) }
+}
+
+/// A time of day, with its day unless that is `now`'s. All times are UTC.
+pub fn clock(at: Timestamp, now: Timestamp) -> String {
+    let read = |t: Timestamp| Instant::from_microsecond(t.micros()).ok();
+    let whole = time(at);
+    // A log whose clock begins at nothing.
+    let Some((at, now)) = read(at).zip(read(now)).filter(|_| !whole.starts_with(['+', '-'])) else {
+        return whole;
+    };
+    let (day, today) = (at.strftime("%Y-%m-%d").to_string(), now.strftime("%Y-%m-%d").to_string());
+    let year = day[..4] == today[..4];
+    match (day == today, year) {
+        (true, _) => at.strftime("%H:%M").to_string(),
+        (false, true) => at.strftime("%-d %b %H:%M").to_string(),
+        (false, false) => at.strftime("%-d %b %Y").to_string(),
+    }
+}
+
+/// The same with its whole text on demand.
+pub fn when(at: Timestamp, now: Timestamp) -> Markup {
+    let whole = time(at);
+    html! { time datetime=(whole) title=(whole) { (clock(at, now)) } }
+}
+
+/// Who works on something; what is grave and nobody's stands out.
+pub fn owner(who: Option<&Text>, severity: Severity) -> Markup {
+    match who {
+        Some(who) => html! { (visible(who)) },
+        None if severity >= Severity::High => html! { b.high { "Unassigned" } },
+        None => html! { span.soft { "Unassigned" } },
+    }
+}
+
+/// What stands in a panel where nothing else does.
+pub fn empty(mark: &str, class: &str, what: &str, more: &Markup) -> Markup {
+    html! {
+        div.empty { (icon(mark, class)) b { (what) } p { (more) } }
+    }
+}
+
+/// Why a panel has nothing to show.
+pub fn failed(why: Option<&str>) -> Markup {
+    let why = why.unwrap_or("No node has answered yet.");
+    empty("bad", "bad", "This could not be read", &html! { (why) })
+}
+
+/// A bar of `part` of its full length, with a mark where its limit is.
+pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
+    let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
+    html! {
+        svg.vote viewBox="0 0 100 10" preserveAspectRatio="none" aria-hidden="true" {
+            rect.t y="2" width="100" height="6" {}
+            rect class=(class) y="2" width=(at(part)) height="6" {}
+            @if let Some(limit) = limit { path.thr d={ "M" (at(limit)) " 0v10" } {} }
+        }
+    }
+}
+
+/// The span of time that lanes of one list show.
+#[derive(Clone, Copy, Debug)]
+pub struct Lanes {
+    from: Timestamp,
+    to: Timestamp,
+    now: Timestamp,
+}
+
+/// Hours that lanes show: the least that hold all, and no more than a week.
+const HOURS: [f64; 5] = [6.0, 12.0, 24.0, 72.0, 168.0];
+
+impl Lanes {
+    /// Lanes for all that was seen between these, at `now`. Of a log that ended long ago they show
+    /// its end.
+    pub fn over(seen: impl Iterator<Item = (Timestamp, Timestamp)>, now: Timestamp) -> Self {
+        let ends = seen.fold(None, |ends: Option<(Timestamp, Timestamp)>, (first, last)| {
+            Some(ends.map_or((first, last), |(a, b)| (a.min(first), b.max(last))))
+        });
+        let (first, last) = ends.unwrap_or((now, now));
+        let is_now = now.since(last).abs() < HOURS[2] * 3_600.0;
+        let to = if is_now { now.max(last) } else { last };
+        let hours = HOURS.into_iter().find(|hours| to.since(first) <= hours * 3_600.0);
+        let from = to.plus_secs(-hours.unwrap_or(HOURS[4]) * 3_600.0);
+        Self { from, to, now }
+    }
+
+    /// What stands above them.
+    pub fn axis(&self) -> Markup {
+        let end = if self.to >= self.now { "now".into() } else { clock(self.to, self.now) };
+        html! { span.axis { span { (clock(self.from, self.now)) } span { (end) } } }
+    }
+
+    /// A lane with what happened in it.
+    pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
+        let length = self.to.since(self.from).max(1.0);
+        let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);
+        let (mut drawn, mut ends) = (BTreeSet::new(), None);
+        for (first, last) in spans {
+            let (from, to) = ends.unwrap_or((first, last));
+            ends = Some((first.min(from), last.max(to)));
+            // What was over before is at no place of it.
+            if last >= self.from {
+                let (a, b) = (x(first).min(99.0), x(last));
+                // Thousands of the same moment are drawn once.
+                drawn.insert(format!("M{a:.1} 2h{:.1}v6H{a:.1}z", (b - a).max(1.0)));
+            }
+        }
+        let path: String = drawn.into_iter().collect();
+        let words = ends.map_or_else(String::new, |(a, b)| {
+            format!("{} to {}", clock(a, self.now), clock(b, self.now))
+        });
+        html! {
+            svg.lane viewBox="0 0 100 10" preserveAspectRatio="none" role="img" aria-label=(words) {
+                path.track d="M0 4.4h100v1.2H0z" {}
+                path.on d=(path) {}
+            }
+        }
+    }
+}
+
+/// A part of an address, as text.
+pub fn encoded(text: &str) -> String {
+    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.~".contains(&b);
+    let one = |b: u8| if plain(b) { char::from(b).to_string() } else { format!("%{b:02X}") };
+    text.bytes().map(one).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn times_say_as_much_as_is_needed() {
+        let at = |secs: i64| Timestamp::from_micros(secs * 1_000_000);
+        let now = at(1_767_621_600);
+        assert_eq!(clock(at(1_767_620_226), now), "13:37");
+        assert_eq!(clock(at(1_767_533_826), now), "4 Jan 13:37");
+        assert_eq!(clock(at(1_664_462_456), now), "29 Sep 2022");
+        assert_eq!(clock(at(123), now), "+123.0 s");
+    }
+
+    #[test]
+    fn a_lane_shows_what_was_seen_of_an_old_log_too() {
+        let at = |secs: i64| Timestamp::from_micros(secs * 1_000_000);
+        let lanes = Lanes::over([(at(1_000_000), at(1_003_600))].into_iter(), at(1_767_621_600));
+        assert_eq!((lanes.from, lanes.to), (at(1_003_600 - 6 * 3_600), at(1_003_600)));
+        let drawn = lanes.lane([(at(1_000_000), at(1_003_600))].into_iter()).into_string();
+        assert!(drawn.contains("M83.3 2h16.7v6H83.3z"), "{drawn}");
+    }
+}

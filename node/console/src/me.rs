@@ -1,0 +1,78 @@
+//! What people see and change of themselves.
+
+use super::{Ask, Part, Sheet};
+use crate::Console;
+use api::is_marked;
+use maud::html;
+use regions::roles::Resource;
+
+/// The page.
+pub async fn page(_: &Console, ask: &Ask) -> Sheet {
+    let name = ask.who.clone().unwrap_or_default();
+    let writes: Vec<String> =
+        ask.role.writes().iter().map(|resource| word(*resource).to_owned()).collect();
+    let may = match writes.as_slice() {
+        [] => "You may look at everything and change nothing.".to_owned(),
+        all => format!("You may look at everything, and change {}.", all.join(", ")),
+    };
+    let head = html! {
+        div.head #head { div { h1 { (name) } p.lede { "Role " b { (ask.role) } ". " (may) } } }
+    };
+    let password = html! {
+        section.panel #password aria-labelledby="password-title" {
+            header { h2 #password-title { "Password" } }
+            form.body.stack method="post" action="/do/password" {
+                p.soft { "It signs you in when you are signed out, and on other machines. All \
+                          your other sessions end when you set it." }
+                input type="hidden" name="back" value="/me";
+                input type="text" name="name" value=(name) autocomplete="username" hidden;
+                label.field { span { "Current password (leave it empty if you have none, or have \
+                                      just signed in by a link)" }
+                    input name="current" type="password" maxlength="128"
+                        autocomplete="current-password"; }
+                label.field { span { "New password, 12 characters or more" }
+                    input name="password" type="password" minlength="12" maxlength="128" required
+                        autocomplete="new-password"; }
+                label.field { span { "The same again" }
+                    input name="again" type="password" minlength="12" maxlength="128" required
+                        autocomplete="new-password"; }
+                div.acts { button.btn.main { "Set password" } }
+            }
+        }
+    };
+    let more = html! {
+        section.panel #session aria-labelledby="session-title" {
+            header { h2 #session-title { "This browser" } }
+            div.body.stack {
+                form method="post" action="/do/sign-out" data-whole {
+                    button.btn { "Sign out" }
+                }
+                p.soft { "Programs do the same by " a href="/api/docs" { "the API" } "." }
+            }
+        }
+    };
+    Sheet {
+        title: "You".into(),
+        class: "incident",
+        head: Part::from(head),
+        // The password of who came through the issuer is the issuer's.
+        left: if is_marked(&name) { Vec::new() } else { vec![password.into()] },
+        right: vec![more.into()],
+    }
+}
+
+/// What can be changed, for people.
+const fn word(resource: Resource) -> &'static str {
+    match resource {
+        Resource::Events => "logs",
+        Resource::Threats => "findings and exceptions",
+        Resource::Approvals => "approvals",
+        Resource::Playbooks => "rules and playbooks",
+        Resource::Bundles => "models",
+        Resource::Regions => "regions and chaos experiments",
+        Resource::Members => "members",
+        Resource::Flags => "flags",
+        Resource::Keys => "keys",
+        Resource::People => "who may sign in",
+    }
+}

@@ -1,0 +1,299 @@
+//! Bundles of models: how far each has come, what was measured, who uses which, and steps with
+//! their plan.
+
+use super::cluster::reason;
+use super::look::{bar, empty, failed, fresh};
+use super::{Ask, Part, Sheet, learning};
+use crate::Console;
+use admin::{BundleStep, Rollouts};
+use maud::{Markup, html};
+use models::rollout::message::{BundleView, Standing};
+use regions::roles::Resource;
+use regions::rollout::Pairs;
+use regions::rollout::limits::{ALARMS, LACKING, SLOW_MICROS, SLOWER};
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+use text::{cut, number, plural, visible};
+
+/// The stages that a bundle goes through, as steps name them, and their titles.
+const STAGES: [(&str, &str); 4] = [
+    ("registered", "Registered"),
+    ("shadow", "Shadow"),
+    ("canary", "Canary"),
+    ("active", "Active"),
+];
+
+type Heard = super::sources::Heard<Rollouts>;
+
+/// The page.
+pub async fn page(api: &Console, ask: &Ask) -> Sheet {
+    let (heard, now) = (api.rollouts().await, api.now());
+    let Some(all) = &heard.value else {
+        let left = vec![
+            html! { section.panel #bundles { (failed(heard.error.as_deref())) }
+            }
+            .into(),
+        ];
+        let head = html! { div.head #head { h1 { "Models" } } }.into();
+        return Sheet { title: "Models".into(), class: "models", head, left, right: Vec::new() };
+    };
+    let known = &all.known.bundles;
+    let trial = known.iter().rev().find(|(_, b)| matches!(&*b.stage, "canary" | "shadow"));
+    let named = ask.field("bundle").parse().ok().and_then(|version| known.get_key_value(&version));
+    let chosen = named.or(trial).or_else(|| known.last_key_value());
+    let mut right = vec![uses(all, &heard, now)];
+    if let Some((version, bundle)) = chosen {
+        right.insert(0, evidence(*version, all, &heard, now));
+        right.push(steps(ask, *version, bundle, all));
+    }
+    let mut left = vec![bundles(all, chosen.map(|(version, _)| *version), &heard, now)];
+    left.extend(learning::parts(api, ask).await);
+    Sheet { title: "Models".into(), class: "models", head: head(all, trial), left, right }
+}
+
+fn head(all: &Rollouts, trial: Option<(&u64, &BundleView)>) -> Part {
+    let headline = match (trial, all.known.active) {
+        (Some((version, bundle)), _) => match &bundle.region {
+            Some(region) => format!("Bundle {version} is in canary in {region}"),
+            None => format!("Bundle {version} is in {}", bundle.stage),
+        },
+        (None, Some(active)) => format!("All nodes use bundle {active}"),
+        (None, None) => "Each node uses models that it learned itself".to_owned(),
+    };
+    html! {
+        div.head #head { div {
+            h1 { (headline) }
+            p.lede { @match (trial, all.known.active) {
+                (Some(_), Some(active)) => { "It is compared with bundle " (active)
+                    " on the same events. If it \
+                                             does clearly worse, it is rolled back by itself." }
+                (Some(_), None) => { "It is compared with what nodes learned themselves. If it \
+                    does clearly \
+                                      worse, it is rolled back by itself." }
+                (None, _) => { "A bundle that all nodes share is learnt, or made by "
+                    code { "watchfire train" }
+                    " and registered by " code { "watchfire bundle register FILE" } "." }
+            } }
+        } }
+    }
+    .into()
+}
+
+fn bundles(all: &Rollouts, chosen: Option<u64>, heard: &Heard, now: Duration) -> Part {
+    html! {
+        section.panel #bundles aria-labelledby="ladder-title" {
+            header { h2 #ladder-title { "Bundles" }
+                span.more { "taken further step by step, on evidence" } (fresh(heard, now)) }
+            @if all.known.bundles.is_empty() {
+                (empty("model", "", "No bundle is registered", &html! {
+                    "Nodes learn from what they see, and vote once they have seen enough." }))
+            } @else { div.scroll { table.ladder {
+                thead { tr { th scope="col" { "Bundle" }
+                    @for (_, title) in STAGES { th scope="col" { (title) } } th scope="col" { "Now"
+                        } } }
+                tbody #ladder data-hold { @for (version, bundle) in all.known.bundles.iter().rev() {
+                    (rung(*version, bundle, chosen == Some(*version)))
+                } }
+            } } }
+        }
+    }
+    .into()
+}
+
+fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
+    // The last step of each kind: a bundle may go back and come again.
+    let done: BTreeMap<&str, &str> = bundle.steps.iter().map(|(s, e)| (&**s, &**e)).collect();
+    let reached = STAGES.iter().rposition(|(stage, _)| done.keys().any(|s| s.starts_with(stage)));
+    let here = STAGES.iter().position(|(stage, _)| *stage == bundle.stage);
+    let class = match &*bundle.stage {
+        "active" => "ok",
+        "canary" | "shadow" => "high",
+        _ => "soft",
+    };
+    html! {
+        tr id={ "bundle-" (version) } tabindex="-1" data-row
+            aria-current=[is_chosen.then_some("true")] {
+            th scope="row" { a.name href={ "/models?bundle=" (version) } { (version) }
+                " " span.soft.mono { (bundle.hash.get(..8).unwrap_or_default()) } }
+            @for (n, (stage, _)) in STAGES.iter().enumerate() {
+                @let is_past = reached.is_some_and(|reached| n <= reached);
+                @let class = match (here == Some(n), is_past) {
+                    (true, _) => "step here",
+                    (_, true) if reached == Some(n) => "step past end",
+                    (_, true) => "step past",
+                    _ => "step none",
+                };
+                td class=(class) { i {}
+                    span { @if *stage == "registered" { (plural(bundle.ready.len() as u64,
+                        "node is", "nodes are"))
+                        " ready" } @else if *stage == "canary" {
+                            (bundle.region.as_deref().unwrap_or("done")) }
+                        @else { "done" } } }
+            }
+            td class=(class) { (bundle.stage) @if bundle.auto { " " span.soft { "goes on by itself"
+                } } }
+        }
+    }
+}
+
+/// What all nodes measured of a bundle beside what it replaces.
+fn pairs(version: u64, all: &Rollouts) -> Pairs {
+    let mut sum = Pairs::default();
+    let nodes = all.nodes.values().flatten();
+    for report in nodes.flat_map(|s| &s.reports).filter(|r| r.version == version) {
+        sum.add(&report.pairs);
+    }
+    sum
+}
+
+fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part {
+    let pairs = pairs(version, all);
+    let share = |some: u64| some as f64 / pairs.rows.max(1) as f64;
+    let each = |micros: u64| micros as f64 / pairs.rows.max(1) as f64;
+    let slow = (each(pairs.took) * SLOWER as f64).max(SLOW_MICROS as f64);
+    let gauge = |name: &str, value: String, part: f64, limit: String| {
+        html! { tr { th scope="row" { (name) } td.r { b { (value) } }
+        td.bar { (bar(part * 0.95, Some(0.95), if part >= 1.0 { "odd" } else { "v" })) }
+        td.soft { (limit) } } }
+    };
+    let percent = |part: f64| format!("{:.2}%", part * 100.0);
+    let more = (share(pairs.lacking) - share(pairs.lacked)).max(0.0);
+    html! {
+        section.panel #evidence aria-labelledby="evidence-title" {
+            header { h2 #evidence-title { "Bundle " (version) " beside what it replaces" }
+                (fresh(heard, now)) }
+            div.body {
+                @if pairs.rows == 0 { p.soft {
+                    "Nothing is measured: it is in no trial, or no event came." } }
+                @else {
+                    table.plain.gauges { tbody {
+                        (gauge("New alerts", percent(share(pairs.new)), share(pairs.new) / ALARMS,
+                            format!("of {}", percent(ALARMS))))
+                        (gauge("Missing votes", percent(more), more / LACKING,
+                            format!("of {}", percent(LACKING))))
+                        (gauge("Time per event", format!("{:.0} µs", each(pairs.micros)),
+                            each(pairs.micros) / slow, format!("of {slow:.0} µs")))
+                    } }
+                    p.note { (plural(pairs.rows, "event was", "events were")) " judged under both; "
+                        (number(pairs.both)) " same alerts, " (number(pairs.gone))
+                            " gone. Clearly over a limit, \
+                        it is rolled back by itself." }
+                }
+                @if let Some(bundle) = all.known.bundles.get(&version) {
+                    details.deeper { summary { "Steps and their evidence" } ol {
+                        @for (step, why) in &bundle.steps { li { b { (visible(step)) } " "
+                            (visible(&cut(why, 300))) } }
+                    } }
+                }
+            }
+        }
+    }
+    .into()
+}
+
+/// What each node uses.
+fn uses(all: &Rollouts, heard: &Heard, now: Duration) -> Part {
+    let mut regions: BTreeMap<&str, Vec<&Standing>> = BTreeMap::new();
+    for standing in all.nodes.values().flatten() {
+        regions.entry(&standing.region).or_default().push(standing);
+    }
+    let silent: Vec<&str> =
+        all.nodes.iter().filter(|(_, said)| said.is_err()).map(|(name, _)| &**name).collect();
+    let words = |nodes: &[&Standing]| {
+        let all: BTreeSet<String> = nodes
+            .iter()
+            .map(|s| {
+                s.uses.map_or_else(|| "their own".into(), |version| format!("bundle {version}"))
+            })
+            .collect();
+        all.into_iter().collect::<Vec<_>>().join(", ")
+    };
+    html! {
+        section.panel #uses aria-labelledby="uses-title" {
+            header { h2 #uses-title { "Models by node" } (fresh(heard, now)) }
+            ul.body.works.uses {
+                @for (region, nodes) in &regions { li { b { (region) }
+                    svg width=(nodes.len().min(10) * 15) height="13" aria-hidden="true" {
+                        @for (n, standing) in nodes.iter().take(10).enumerate() {
+                            @let is_new = standing.uses.is_some() && standing.uses !=
+                                all.known.active;
+                            rect class=(if is_new { "new" } else { "v" })
+                                x=(format!("{}.5", n * 15)) y=".5"
+                                width="12" height="12" rx="2.5" { title { (standing.name) } }
+                        }
+                    }
+                    span { (words(nodes)) }
+                } }
+                @if !silent.is_empty() { li.bad { b {} span { (silent.join(", ")) ": no response" }
+                    } }
+            }
+        }
+    }
+    .into()
+}
+
+/// Steps that a bundle may take now, each with its value, its name and what it is for the API.
+fn next(bundle: &BundleView, all: &Rollouts) -> Vec<(&'static str, String, BundleStep)> {
+    let smallest = || {
+        let mut regions: BTreeMap<&str, usize> = BTreeMap::new();
+        all.nodes.values().flatten().for_each(|s| *regions.entry(&s.region).or_default() += 1);
+        regions.into_iter().min_by_key(|(_, nodes)| *nodes).map(|(region, _)| region.to_owned())
+    };
+    let back = ("rolled-back", "Roll back".to_owned(), BundleStep::Rollback);
+    let active = ("active", "Activate".to_owned(), BundleStep::Activate);
+    match &*bundle.stage {
+        "registered" | "rolled back" | "former" => {
+            vec![("shadow", "Shadow".to_owned(), BundleStep::Shadow)]
+        }
+        "shadow" => {
+            let canary = smallest().map(|region| {
+                ("canary", format!("Canary in {region}"), BundleStep::Canary(region))
+            });
+            canary.into_iter().chain([back]).collect()
+        }
+        "canary" => vec![active, back],
+        "active" => vec![back],
+        _ => Vec::new(),
+    }
+}
+
+fn steps(ask: &Ask, version: u64, bundle: &BundleView, all: &Rollouts) -> Part {
+    let next = next(bundle, all);
+    let chosen = next.iter().find(|(stage, ..)| *stage == ask.field("step"));
+    let may = ask.may(Resource::Bundles);
+    html! {
+        section.panel #steps aria-labelledby="steps-title" {
+            header { h2 #steps-title { "Bundle " (version) } }
+            div.body.stack {
+                @if next.is_empty() { p.soft { "There is no step to take." } } @else {
+                    form method="get" action="/models" data-auto {
+                        input type="hidden" name="bundle" value=(version);
+                        div.seg role="radiogroup" aria-label="Step" { @for (stage, name, _) in &next
+                            {
+                            label { input type="radio" name="step" value=(stage)
+                                checked[chosen.is_some_and(|(s, ..)| s == stage)]; (name) }
+                        } }
+                        noscript { button.btn { "Show the plan" } }
+                    }
+                }
+                @if let Some((stage, name, step)) = chosen {
+                    form.stack method="post" action="/do/bundle" {
+                        input type="hidden" name="version" value=(version);
+                        input type="hidden" name="stage" value=(stage);
+                        @if let BundleStep::Canary(region) = step { input type="hidden"
+                            name="region" value=(region); }
+                        input type="hidden" name="back" value={ "/models?bundle=" (version) };
+                        div.plan { h3 { "What will happen" } ul { li {
+                            @match all.plan(version, step) { Ok(what) => { (visible(&what)) "." }
+                                Err(why) => { (visible(&why.to_string())) } } } } }
+                        (reason("misses the port 3389 case"))
+                        div.acts { button.btn.main disabled[!may] { (name) } }
+                    }
+                }
+                @if !may { p.soft { "Your role " (ask.role)
+                    " may look; an ML engineer may change this." } }
+            }
+        }
+    }
+    .into()
+}

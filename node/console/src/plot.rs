@@ -1,0 +1,158 @@
+//! Hours that were counted, and those that come, as a picture.
+
+use super::look::clock;
+use forecast::windows::Window;
+use forecast::{Forecast, Outlook};
+use maud::{Markup, html};
+use report::forecasts::short;
+use std::fmt::Write as _;
+use threat::Timestamp;
+
+/// The frame of a plot. It is stretched to the room that it gets.
+const WIDTH: f64 = 720.0;
+
+/// Days that an axis names at most.
+const NAMED: usize = 5;
+
+/// How much of it is shown.
+#[derive(Clone, Copy, Debug)]
+pub struct Frame {
+    /// Hours that were.
+    pub past: usize,
+    /// Hours that come.
+    pub next: usize,
+    /// Its height.
+    pub height: f64,
+}
+
+/// Where values are in a plot.
+struct Scale {
+    steps: usize,
+    top: f64,
+    height: f64,
+}
+
+impl Scale {
+    fn x(&self, at: usize) -> f64 {
+        at as f64 / self.steps.max(2).saturating_sub(1) as f64 * WIDTH
+    }
+
+    fn y(&self, value: f64) -> f64 {
+        self.height - (value / self.top).clamp(0.0, 1.0) * (self.height - 4.0)
+    }
+
+    fn points(&self, from: usize, values: &[f64]) -> String {
+        let mut text = String::new();
+        for (at, value) in values.iter().enumerate() {
+            // Writing to a string does not fail.
+            let _ = write!(text, "{:.1},{:.1} ", self.x(from + at), self.y(*value));
+        }
+        text
+    }
+
+    /// The room between lower and upper bounds.
+    fn band(&self, from: usize, low: &[f64], high: &[f64]) -> String {
+        let mut text = self.points(from, high);
+        for (at, value) in low.iter().enumerate().rev() {
+            let _ = write!(text, "{:.1},{:.1} ", self.x(from + at), self.y(*value));
+        }
+        text
+    }
+}
+
+/// What was seen and what is expected, with the bands of the forecast and, where they are given,
+/// critical windows.
+pub fn hours(outlook: &Outlook, frame: Frame, critical: &[Window], now: Timestamp) -> Markup {
+    let values = outlook.series.values();
+    let seen = &values[values.len().saturating_sub(frame.past)..];
+    let forecast = outlook.forecast.as_ref().ok();
+    let next = forecast.map_or(0, |forecast| forecast.mean.len().min(frame.next));
+    let mean = forecast.map_or(&[][..], |forecast| &forecast.mean[..next]);
+    let bands = || forecast.iter().flat_map(|forecast| &forecast.bands);
+    let inner = bands().next().map_or(&[][..], |band| &band.high[..next]);
+    let most = seen.iter().chain(mean).chain(inner).copied().fold(1.0, f64::max);
+    let scale = Scale { steps: seen.len() + next, top: most * 1.08, height: frame.height };
+    let first = values.len() - seen.len();
+    let time = |at: usize| outlook.series.time(first).plus_secs(at as f64 * 3_600.0);
+    // A low picture is a narrow one.
+    let named = if frame.height < 100.0 { 3 } else { NAMED };
+    let places = (0..named).map(|n| n * scale.steps.saturating_sub(1) / (named - 1));
+    // A forecast begins where the last value is.
+    let now_at = seen.len().saturating_sub(1);
+    let label = format!(
+        "{} an hour, at most {}; {}",
+        outlook.subject,
+        short(seen.iter().copied().fold(0.0, f64::max)),
+        if next > 0 { "with a forecast" } else { "no forecast yet" }
+    );
+    html! {
+        figure {
+            svg.plot viewBox=(format!("0 0 {WIDTH} {}", frame.height)) height=(frame.height)
+                preserveAspectRatio="none" role="img" aria-label=(label) {
+                path.grid d=(grid(frame.height)) {}
+                @for window in critical.iter().filter(|window| window.first < next) {
+                    @let (from, to) = (scale.x(seen.len() + window.first),
+                        scale.x(seen.len() + window.last.min(next - 1) + 1));
+                    rect.critical x=(format!("{from:.1}")) y="0" height=(frame.height)
+                        width=(format!("{:.1}", (to - from).max(3.0))) {}
+                }
+                @for (n, band) in bands().enumerate().collect::<Vec<_>>().into_iter().rev() {
+                    @let class = if n == 0 { "usual" } else { "usual wide" };
+                    polygon class=(class)
+                        points=(scale.band(seen.len(), &band.low[..next], &band.high[..next])) {}
+                }
+                polyline.line points=(scale.points(0, seen)) {}
+                polyline.expected points=(scale.points(seen.len(), mean)) {}
+                @if next > 0 {
+                    path.limit d=(format!("M{:.1} 0V{}", scale.x(now_at), frame.height)) {}
+                }
+            }
+            div.axis {
+                @for at in places { span { (clock(time(at), now)) } }
+            }
+        }
+    }
+}
+
+/// Events in a second over the last minutes, by their age in seconds.
+pub fn recent(all: &[(f64, f64)], height: f64) -> Markup {
+    let most = all.iter().map(|(_, value)| *value).fold(1.0, f64::max);
+    let oldest = all.iter().map(|(age, _)| *age).fold(60.0, f64::max);
+    let scale = Scale { steps: 2, top: most * 1.08, height };
+    let points = all
+        .iter()
+        .map(|(age, value)| format!("{:.1},{:.1}", (1.0 - age / oldest) * WIDTH, scale.y(*value)));
+    let points: Vec<String> = points.collect();
+    html! {
+        figure {
+            svg.plot viewBox=(format!("0 0 {WIDTH} {height}")) height=(height)
+                preserveAspectRatio="none" role="img"
+                aria-label=(format!("events in a second, at most {}", short(most.round()))) {
+                path.grid d=(grid(height)) {}
+                polyline.line points=(points.join(" ")) {}
+            }
+            div.axis { span { (format!("{:.0} min ago", (oldest / 60.0).ceil())) }
+                span { "at most " (short(most.round())) } span { "now" } }
+        }
+    }
+}
+
+/// Lines at the bottom, in the middle and on top.
+fn grid(height: f64) -> String {
+    format!("M0 {height}H{WIDTH}M0 {:.1}H{WIDTH}M0 4H{WIDTH}", height / 2.0)
+}
+
+/// What lies between the lines of such a picture.
+pub fn key(forecast: Option<&Forecast>) -> Markup {
+    html! {
+        ul.key {
+            li { i.l {} "counted" }
+            @if let Some(forecast) = forecast {
+                li { i.m {} "expected" }
+                @for (n, band) in forecast.bands.iter().enumerate() {
+                    li { i.wide[n > 0] {} (format!("{:.0}% band", band.level * 100.0)) }
+                }
+            }
+        }
+    }
+}

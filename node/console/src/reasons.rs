@@ -1,0 +1,225 @@
+//! Why something was reported: votes, rules, and what set an event apart from what is usual.
+
+use super::look::{bar, sev};
+use detection::counterfactual::{Change, Value};
+use detection::features::words::column;
+use maud::{Markup, html};
+use pipeline::explanation::{Explained, Models};
+use report::words::{absence, abstention};
+use text::{cut, number, value, visible};
+use threat::{Ballot, Contribution, Example, RuleHit, Vote};
+
+/// Features that are shown; later ones hardly move a score.
+const FEATURES: usize = 8;
+
+/// Rules that are told in full, the gravest first.
+const RULES: usize = 3;
+
+/// Characters of a value from a log.
+const SHOWN: usize = 120;
+
+/// The room that a value and its usual range are drawn in.
+const WIDTH: f32 = 104.0;
+
+/// A feature in words.
+fn name(feature: &str) -> String {
+    let words = column(feature).unwrap_or(feature);
+    let mut letters = words.chars();
+    let first = letters.next().map(|first| first.to_uppercase().to_string()).unwrap_or_default();
+    visible(&(first + letters.as_str()))
+}
+
+/// How rare something is among benign events: its tail in words.
+fn rare(tail: f32) -> String {
+    let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
+    let digits = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
+    match (one_in / digits).round() * digits {
+        few if few < 2.0 => "usual".into(),
+        many => format!("1 in {}", number(many as u64)),
+    }
+}
+
+/// Who voted for what.
+pub fn votes(example: &Example) -> Markup {
+    let tail = |vote: &Vote| match vote.ballot {
+        Ballot::Voted { tail, .. } if tail.is_finite() => tail,
+        _ => 0.0,
+    };
+    let top = example.verdict.votes.iter().map(tail).fold(4.0, f32::max) * 1.1;
+    html! {
+        table.votes.plain {
+            caption.sr { "How rare each model finds this among benign events" }
+            tbody { @for vote in &example.verdict.votes { tr {
+                th scope="row" { (vote.detector.name()) }
+                @match vote.ballot {
+                    Ballot::Voted { tail, threat, .. } => {
+                        td.bar { (bar(f64::from(tail / top), None, if threat { "odd" } else { "v"
+                            })) }
+                        td { (rare(tail)) }
+                        td class=(if threat { "high" } else { "soft" }) {
+                            (if threat { "threat" } else { "benign" }) }
+                    }
+                    Ballot::Abstained(why) => { td.soft colspan="3" { (abstention(why)) } }
+                    Ballot::Missing(why) => { td.warn colspan="3" { "missing: " (absence(why)) } }
+                }
+            } } }
+        }
+        @if example.verdict.votes.iter().any(|vote| matches!(vote.ballot, Ballot::Voted { .. })) {
+            p.note { "How rare an event like this is among benign ones. Two of three have to \
+                find it \
+                      rare enough." }
+        }
+    }
+}
+
+/// The rules that matched, with what they matched on; the gravest first.
+pub fn rules(hits: &[RuleHit]) -> Markup {
+    let mut all: Vec<&RuleHit> = hits.iter().collect();
+    all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
+    let (first, others) = all.split_at(all.len().min(RULES));
+    html! {
+        @if all.is_empty() { p.soft { "No rule matched: the models alone found it." } }
+        ul.rules { @for one in first { (hit(one)) } }
+        @if !others.is_empty() {
+            details.deeper { summary { (others.len()) " more" } ul.rules { @for one in others {
+                (hit(one)) } } }
+        }
+    }
+}
+
+fn hit(hit: &RuleHit) -> Markup {
+    // The version of all rules tells nothing of this event.
+    let fields = hit.fields.iter().filter(|(field, _)| field != "rule_set");
+    html! {
+        li {
+            b { (visible(&hit.title)) } " " (sev(hit.severity))
+            dl.facts { @for (field, value) in fields {
+                dt { (visible(field)) } dd { (visible(&cut(value, SHOWN))) }
+            } }
+        }
+    }
+}
+
+/// What was seen against what is usual, in words.
+fn usual(c: &Contribution) -> String {
+    match c.baseline {
+        Some([low, middle, high]) if low < high => {
+            format!("{} to {}, median {}", value(low), value(high), value(middle))
+        }
+        Some([_, middle, _]) => format!("always {}", value(middle)),
+        None => visible(&c.frequency_words().unwrap_or_default()),
+    }
+}
+
+fn seen(c: &Contribution) -> String {
+    c.value.map_or_else(|| visible(&cut(&c.observed, SHOWN)), value)
+}
+
+/// Amounts span many magnitudes: their order is compared.
+fn log(v: f32) -> f32 {
+    v.signum() * v.abs().ln_1p()
+}
+
+/// A value in its usual range: a band from the 5th to the 95th percentile, with the median.
+fn range(c: &Contribution) -> Markup {
+    let Some((seen, base)) = c.value.zip(c.baseline) else { return html! {} };
+    if !seen.is_finite() || base.iter().any(|b| !b.is_finite()) {
+        return html! {};
+    }
+    let ([low, middle, high], dot) = (base.map(log), log(seen));
+    let (from, to) = (low.min(dot), high.max(dot));
+    let pad = ((to - from) * 0.08).max(0.05);
+    let x = |v: f32| 5.0 + (v - from + pad) / (to - from + 2.0 * pad) * (WIDTH - 10.0);
+    let class = if seen < base[0] || seen > base[2] { "odd" } else { "v" };
+    html! {
+        svg.range viewBox="0 0 104 12" aria-hidden="true" {
+            path.t d="M2 6h100" {}
+            rect.usual x=(format!("{:.1}", x(low))) y="2.5" height="7"
+                width=(format!("{:.1}", (x(high) - x(low)).max(2.0))) {}
+            path.med d=(format!("M{:.1} 2.5v7", x(middle))) {}
+            circle class=(class) cx=(format!("{:.1}", x(dot))) cy="6" r="3.4" {}
+        }
+    }
+}
+
+/// What set an event apart, the most important first.
+pub fn features(all: &[Contribution]) -> Markup {
+    html! {
+        @if !all.is_empty() {
+            h3 { "What stood out" }
+            div.scroll { table.features.plain {
+                thead { tr {
+                    th scope="col" { "Feature" } th.r scope="col" colspan="2" { "Share of score" }
+                    th scope="col" { "Observed" } th scope="col" colspan="2" {
+                        "Usual in benign events" }
+                } }
+                tbody { @for c in all.iter().take(FEATURES) { tr {
+                    th scope="row" { (name(&c.feature)) }
+                    td.r { (format!("{:.0}%", c.share * 100.0)) }
+                    td.share { (bar(f64::from(c.share), None, "v")) }
+                    td { b { (seen(c)) } }
+                    td.range-cell { (range(c)) }
+                    td.soft { (usual(c)) }
+                } } }
+            } }
+        }
+    }
+}
+
+/// The reason that says most to a person: a number far outside of what is usual.
+pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
+    let outside = |c: &&Contribution| {
+        let (value, [low, _, high]) = c.value.zip(c.baseline)?;
+        (value > high || value < low).then_some(())
+    };
+    let found = all.iter().find(|c| outside(c).is_some())?;
+    Some(html! {
+        p.reason {
+            (name(&found.feature)) ": " strong.high { (seen(found)) } ", usually " (usual(found))
+        }
+    })
+}
+
+/// What would have made it benign, and how the models decided, for those who want to know.
+pub fn deeper(explained: &Explained) -> Markup {
+    let Models::Decided { dossier, .. } = &explained.models else {
+        let why = match &explained.models {
+            Models::Learning => "The models were still learning: rules decided alone.",
+            Models::Gone => "The models that judged this are no longer kept.",
+            _ => "No model knows events of this kind: rules decided alone.",
+        };
+        return html! { p.note { (why) } };
+    };
+    let change = |change: &Change| {
+        let what = dossier.columns.get(change.column).map_or("?", String::as_str);
+        match (&change.from, &change.to) {
+            (Value::Number(from), Value::Number(to)) => {
+                format!("{} {} instead of {}", name(what), value(*to), value(*from))
+            }
+            _ => format!("{} as it most often is", name(what)),
+        }
+    };
+    html! {
+        @match &dossier.counterfactual {
+            Some(changes) if !changes.is_empty() => {
+                p.note { "It would have been benign with: "
+                    (changes.iter().map(change).collect::<Vec<_>>().join("; ")) "." }
+            }
+            Some(_) => { p.note { "The models alone would have taken it for benign." } }
+            None => { p.note { "No small change would have made it benign." } }
+        }
+        details.deeper {
+            summary { "How each model decided, and the nearest benign events" }
+            @for path in &dossier.paths {
+                h4 { (path.detector.name()) }
+                ol { @for step in path.steps.iter().take(12) { li { (visible(step)) } } }
+            }
+            @for near in &dossier.nearest {
+                h4 { "A benign event at distance " (format!("{:.2}", near.distance)) }
+                ul { @for (what, here, there) in &near.differences {
+                    li { (name(what)) ": " (value(*there)) ", here " (value(*here)) }
+                } }
+            }
+        }
+    }
+}

@@ -1,0 +1,119 @@
+//! Where people sign in, and what they see of themselves.
+
+use super::frame::{alone, mark};
+use super::look::encoded;
+use crate::Console;
+use axum::extract::State;
+use axum::http::header::HeaderMap;
+use axum::http::{StatusCode, Uri};
+use axum::response::{IntoResponse as _, Response};
+use maud::html;
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+/// An address of this console that somebody is led back to; nothing else is one.
+pub fn within(to: Option<&String>) -> &str {
+    to.map(String::as_str)
+        .filter(|to| {
+            to.starts_with('/') && !to.starts_with("//") && !to.contains(['\\', '\r', '\n'])
+        })
+        .unwrap_or("/")
+}
+
+/// The page, where the company's issuer sends browsers back to, too.
+pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap) -> Response {
+    let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(&uri);
+    let query = query.map(|query| query.0).unwrap_or_default();
+    let to = within(query.get("to"));
+    if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
+        return back(to, code, state, &headers);
+    }
+    // Anybody can make a link here: of its text, only what looks like a word of the issuer is
+    // shown.
+    let is_word = |why: &&String| why.chars().all(|c| c.is_ascii_lowercase() || c == '_');
+    let why = query.get("error").map(|why| {
+        let why = Some(why).filter(is_word).map_or("for a reason of its own", String::as_str);
+        format!("The company's sign-in did not let you in: {why}")
+    });
+    form(&api, to, why.as_deref(), &headers)
+}
+
+/// The same after somebody was not let in.
+pub fn refused(
+    api: &Console,
+    to: &str,
+    status: StatusCode,
+    why: &str,
+    headers: &HeaderMap,
+) -> Response {
+    (status, form(api, to, Some(why), headers)).into_response()
+}
+
+/// The issuer knows who it is. The cookie of the try is sent from a page of ours alone.
+fn back(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
+    let body = html! {
+        main.narrow {
+            h1.brand { (mark()) "Watchfire" }
+            form #shown method="post" action="/do/sign-in" {
+                input type="hidden" name="to" value=(to);
+                input type="hidden" name="code" value=(code);
+                input type="hidden" name="state" value=(state);
+                button.btn.main { "Go on" }
+            }
+        }
+        script src="/sign-in.js" data-to=(to) {}
+    };
+    alone("Sign in", headers, &body)
+}
+
+fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Response {
+    let body = html! {
+        main.narrow {
+            h1.brand { (mark()) "Watchfire" }
+            form.panel.stack method="post" action="/do/sign-in" {
+                input type="hidden" name="to" value=(to);
+                label.field { span { "Name" }
+                    input name="name" autocomplete="username" required autofocus; }
+                label.field { span { "Password" }
+                    input name="password" type="password" autocomplete="current-password"
+                        required; }
+                @if let Some(why) = why { p.bad #told role="alert" { (why) } }
+                button.btn.main { "Sign in" }
+                @if api.signs_in().is_ok() {
+                    a.btn #openid href="/api/v1/openid" { "Use your company's account" }
+                }
+            }
+            form #link method="post" action="/do/sign-in" hidden {
+                input type="hidden" name="to" value=(to);
+                input type="hidden" name="link";
+            }
+            noscript { p.note { "A sign-in link needs JavaScript once: what follows # in it is \
+                                 never sent by itself." } }
+            p.note {
+                "No password yet? An administrator makes a link for you: "
+                code { "watchfire access invite NAME" }
+            }
+        }
+        script src="/sign-in.js" data-to=(to) {}
+    };
+    alone("Sign in", headers, &body)
+}
+
+/// Where one signs in to come back to an address.
+pub fn path(to: &str) -> String {
+    format!("/sign-in?to={}", encoded(to))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn nobody_is_led_elsewhere() {
+        let to = |to: &str| within(Some(&to.to_owned())).to_owned();
+        assert_eq!(to("/threats?view=open"), "/threats?view=open");
+        for other in ["https://evil.example", "//evil.example", "/\\evil.example", "/a\r\nb"] {
+            assert_eq!(to(other), "/", "{other}");
+        }
+    }
+}

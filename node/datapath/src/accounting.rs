@@ -1,0 +1,245 @@
+//! Accounts for every record that a node receives, per source: it is analyzed, or rejected for a
+//! reason. The counts feed `/metrics`, the warnings of `cluster status` and the node's log.
+
+mod tally;
+
+pub use tally::{Reason, Tally};
+
+use host::clock::{Clock, SystemClock};
+use monitor::{Metrics, Reporter};
+use pipeline::recognition::is_routine;
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use text::{list, number, plural, visible};
+use threat::lock;
+
+/// How long a warning stays after the last rejection.
+const WARNING_TIME: Duration = Duration::from_secs(3_600);
+
+/// Sources with their own counters: all API keys, and as many listeners, streams and operators.
+const MAX_SOURCES: usize = 1_024;
+
+/// Programs of one source with their own counter. Senders choose these names.
+const MAX_PROGRAMS: usize = 64;
+
+/// Programs that a warning names.
+const PROGRAMS_SHOWN: usize = 5;
+
+/// The label of the sources and programs beyond the limits.
+const OTHER: &str = "other";
+
+/// A total, with the part of it that the current warning reports.
+#[derive(Default)]
+struct Counter {
+    total: u64,
+    recent: u64,
+    warn_until: Duration,
+    example: String,
+}
+
+impl Counter {
+    /// Adds to the counter, and returns whether that starts a warning.
+    fn add(&mut self, count: u64, example: &str, now: Duration) -> bool {
+        let is_new = !self.is_recent(now);
+        self.total += count;
+        self.recent = if is_new { count } else { self.recent + count };
+        self.warn_until = now + WARNING_TIME;
+        self.example = visible(example);
+        is_new
+    }
+
+    fn is_recent(&self, now: Duration) -> bool {
+        now < self.warn_until
+    }
+}
+
+#[derive(Default)]
+struct SourceCounters {
+    received: u64,
+    analyzed: u64,
+    rejected: BTreeMap<Reason, Counter>,
+    programs: BTreeMap<String, Counter>,
+    errors: Counter,
+}
+
+impl SourceCounters {
+    fn warnings(&self, now: Duration) -> Vec<String> {
+        let recent = self.rejected.iter().filter(|(_, counter)| counter.is_recent(now));
+        let rejected = recent.filter_map(|(reason, counter)| describe(*reason, counter));
+        let error = self.errors.is_recent(now).then(|| self.errors.example.clone());
+        error.into_iter().chain(rejected).chain(self.describe_unsupported(now)).collect()
+    }
+
+    fn describe_unsupported(&self, now: Duration) -> Option<String> {
+        let recent = self.programs.iter().filter(|(_, counter)| counter.is_recent(now));
+        let mut programs: Vec<_> = recent.filter(|(name, _)| !is_routine(name)).collect();
+        programs.sort_by_key(|(_, counter)| Reverse(counter.recent));
+        let total = programs.iter().map(|(_, counter)| counter.recent).sum();
+        let named = programs.iter().take(PROGRAMS_SHOWN);
+        let named = named.map(|(name, it)| format!("{} ({})", visible(name), number(it.recent)));
+        (total > 0).then(|| {
+            format!(
+                "{} not analyzed, because no parser or rule covers {}; add a Sigma rule, or \
+                 filter them at the sender",
+                plural(total, "record", "records"),
+                list(&named.collect::<Vec<_>>())
+            )
+        })
+    }
+}
+
+/// Returns the warning about rejected records, unless the reason needs none of its own.
+fn describe(reason: Reason, counter: &Counter) -> Option<String> {
+    let advice = match reason {
+        Reason::Malformed => "check the sender's output format",
+        Reason::Oversized => "shorten them at the sender",
+        Reason::MissingHeader => "send the log from its first line, or have Zeek write JSON",
+        Reason::Truncated => "check the sender's connection",
+        Reason::Duplicate | Reason::Unsupported => return None,
+    };
+    let (records, example) = (plural(counter.recent, "record", "records"), &counter.example);
+    Some(format!("{records} rejected as {} ({example}); {advice}", reason.name()))
+}
+
+/// The ingest counters of a node since its start.
+pub struct IngestStats {
+    clock: Arc<dyn Clock>,
+    sources: Mutex<BTreeMap<String, SourceCounters>>,
+}
+
+impl Default for IngestStats {
+    fn default() -> Self {
+        Self { clock: Arc::new(SystemClock::start()), sources: Mutex::default() }
+    }
+}
+
+/// Returns the entry of `name`, or the shared one if the map is full.
+fn bounded_entry<'a, T: Default>(
+    map: &'a mut BTreeMap<String, T>,
+    name: &str,
+    limit: usize,
+) -> &'a mut T {
+    let name = if map.len() < limit || map.contains_key(name) { name } else { OTHER };
+    map.entry(name.to_owned()).or_default()
+}
+
+impl IngestStats {
+    /// Counts the records of a request that the sender will not repeat.
+    pub fn record(&self, source: &str, tally: &Tally) {
+        let (now, mut sources) = (self.clock.now(), lock(&self.sources));
+        let counters = bounded_entry(&mut sources, source, MAX_SOURCES);
+        counters.received += tally.received;
+        counters.analyzed += tally.analyzed;
+        for (reason, rejected) in &tally.rejected {
+            let counter = counters.rejected.entry(*reason).or_default();
+            if counter.add(rejected.count, &rejected.example, now)
+                && let Some(warning) = describe(*reason, counter)
+            {
+                tracing::warn!(source, warning, "records rejected");
+            }
+        }
+        for (program, count) in &tally.unsupported {
+            bounded_entry(&mut counters.programs, program, MAX_PROGRAMS).add(*count, "", now);
+        }
+    }
+
+    /// Counts records that were rejected before they reached a decoder.
+    pub fn reject(&self, source: &str, reason: Reason, count: u64, example: &str) {
+        if count > 0 {
+            let mut tally = Tally::default();
+            tally.reject(reason, count, || example.to_owned());
+            self.record(source, &tally);
+        }
+    }
+
+    /// Counts a failure whose records cannot be counted, such as a refused request or a stream
+    /// that cannot be read.
+    pub fn record_error(&self, source: &str, error: &str) {
+        let mut sources = lock(&self.sources);
+        let errors = &mut bounded_entry(&mut sources, source, MAX_SOURCES).errors;
+        if errors.add(1, error, self.clock.now()) {
+            tracing::warn!(source, error = errors.example, "ingest failed");
+        }
+    }
+
+    /// Ends the warning about a source's last failure, because the source has recovered.
+    pub fn clear_error(&self, source: &str) {
+        bounded_entry(&mut lock(&self.sources), source, MAX_SOURCES).errors.warn_until =
+            Duration::ZERO;
+    }
+}
+
+impl Reporter for IngestStats {
+    fn warnings(&self) -> Vec<String> {
+        let now = self.clock.now();
+        let of_source = |(source, counters): (&String, &SourceCounters)| {
+            let source = visible(source);
+            counters.warnings(now).into_iter().map(move |text| format!("source {source}: {text}"))
+        };
+        lock(&self.sources).iter().flat_map(of_source).collect()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let sources = lock(&self.sources);
+        let by_source = |value: fn(&SourceCounters) -> u64| {
+            sources.iter().map(move |(name, it)| ([("source", name.as_str())], value(it) as f64))
+        };
+        let help = "Records received, without header, comment and blank lines.";
+        out.add(("ingest_received_total", "counter", help), by_source(|it| it.received));
+        let help = "Received records that were analyzed.";
+        out.add(("ingest_analyzed_total", "counter", help), by_source(|it| it.analyzed));
+        let rejected = sources.iter().flat_map(|(name, it)| {
+            Reason::ALL.map(|reason| {
+                let total = it.rejected.get(&reason).map_or(0, |counter| counter.total);
+                ([("source", name.as_str()), ("reason", reason.name())], total as f64)
+            })
+        });
+        let help = "Received records that were not analyzed, by reason.";
+        out.add(("ingest_rejected_total", "counter", help), rejected);
+        let programs = sources.iter().flat_map(|(name, it)| {
+            it.programs.iter().map(move |(program, counter)| {
+                ([("source", name.as_str()), ("program", program.as_str())], counter.total as f64)
+            })
+        });
+        let help = "Records rejected as unsupported, by the program that wrote them.";
+        out.add(("ingest_unsupported_total", "counter", help), programs);
+        let help = "Refused requests, and failed attempts to read a source.";
+        out.add(("ingest_errors_total", "counter", help), by_source(|it| it.errors.total));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn unsupported(programs: impl Iterator<Item = String>) -> Tally {
+        Tally { unsupported: programs.map(|name| (name, 1)).collect(), ..Tally::default() }
+    }
+
+    #[test]
+    fn programs_beyond_the_limit_share_one_counter() {
+        let stats = IngestStats::default();
+        stats.record("a", &unsupported((0..MAX_PROGRAMS + 9).map(|n| format!("linux p{n}"))));
+        let programs = &lock(&stats.sources)["a"].programs;
+        assert_eq!((programs.len(), programs[OTHER].total), (MAX_PROGRAMS + 1, 9));
+    }
+
+    #[test]
+    fn routine_programs_raise_no_warning() {
+        let stats = IngestStats::default();
+        stats.record("a", &unsupported(["linux systemd-logind".to_owned()].into_iter()));
+        assert_eq!(stats.warnings(), [""; 0]);
+    }
+
+    #[test]
+    fn warning_expires_and_restarts_its_count() {
+        let mut counter = Counter::default();
+        assert!(counter.add(5, "", Duration::ZERO));
+        assert!(!counter.add(1, "", WARNING_TIME / 2));
+        assert!(!counter.is_recent(WARNING_TIME * 2));
+        assert!(counter.add(2, "", WARNING_TIME * 2));
+        assert_eq!((counter.total, counter.recent), (8, 2));
+    }
+}

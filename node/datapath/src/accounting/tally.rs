@@ -1,0 +1,109 @@
+//! The outcome of the records in one request.
+
+use detection::rules::RuleSet;
+use pipeline::recognition::Kinds;
+use std::collections::BTreeMap;
+
+/// Why a record was not analyzed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Reason {
+    /// No parser could read it.
+    Malformed,
+    /// It exceeds a size limit.
+    Oversized,
+    /// It is a Zeek row, and no matching header has been received.
+    MissingHeader,
+    /// The connection ended in the middle of it.
+    Truncated,
+    /// It is part of a retried request that was already acknowledged.
+    Duplicate,
+    /// It was parsed, but no parser or rule is specific to the program that wrote it.
+    Unsupported,
+}
+
+impl Reason {
+    /// All reasons.
+    pub const ALL: [Self; 6] = [
+        Self::Malformed,
+        Self::Oversized,
+        Self::MissingHeader,
+        Self::Truncated,
+        Self::Duplicate,
+        Self::Unsupported,
+    ];
+
+    /// Returns the value of the `reason` label.
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Malformed => "malformed",
+            Self::Oversized => "oversized",
+            Self::MissingHeader => "missing_header",
+            Self::Truncated => "truncated",
+            Self::Duplicate => "duplicate",
+            Self::Unsupported => "unsupported",
+        }
+    }
+}
+
+impl From<&intake::Error> for Reason {
+    fn from(error: &intake::Error) -> Self {
+        use intake::Error;
+        match error {
+            Error::TooLong(_) | Error::TooHeavy(_) | Error::Members | Error::Names => {
+                Self::Oversized
+            }
+            Error::HeaderLost(_) => Self::MissingHeader,
+            Error::Aborted(_) => Self::Truncated,
+            _ => Self::Malformed,
+        }
+    }
+}
+
+/// The records that were rejected for one reason.
+#[derive(Clone, Debug, Default)]
+pub struct Rejected {
+    /// Their number.
+    pub count: u64,
+    /// The error of the first one.
+    pub example: String,
+}
+
+/// Counts of records: `received` equals `analyzed` plus all of `rejected`.
+#[derive(Clone, Debug, Default)]
+pub struct Tally {
+    /// Records, without header, comment and blank lines.
+    pub received: u64,
+    /// Records that have a verdict from a parser or rule for their kind.
+    pub analyzed: u64,
+    /// All other records.
+    pub rejected: BTreeMap<Reason, Rejected>,
+    /// The [`Reason::Unsupported`] records by program, most frequent first.
+    pub unsupported: Vec<(String, u64)>,
+}
+
+impl Tally {
+    /// Counts records that did not become events. `example` is called for the first one only.
+    pub fn reject(&mut self, reason: Reason, count: u64, example: impl FnOnce() -> String) {
+        if count > 0 {
+            self.received += count;
+            let first = || Rejected { count: 0, example: example() };
+            self.rejected.entry(reason).or_insert_with(first).count += count;
+        }
+    }
+
+    /// Counts the events of the request, of which `kinds` describes the untyped ones.
+    pub fn set_events(&mut self, events: u64, kinds: &Kinds, rules: &RuleSet) {
+        self.unsupported = kinds.unknown_to(rules);
+        let unsupported: u64 = self.unsupported.iter().map(|(_, count)| count).sum();
+        self.reject(Reason::Unsupported, unsupported, String::new);
+        self.analyzed = events - unsupported;
+        self.received += self.analyzed;
+    }
+
+    /// Returns the tally of a retry of this request.
+    pub fn as_duplicate(&self) -> Self {
+        let mut tally = Self::default();
+        tally.reject(Reason::Duplicate, self.received, String::new);
+        tally
+    }
+}

@@ -1,0 +1,143 @@
+//! Exports spans to a collector by OTLP over HTTP, in batches and on a separate thread. Spans that
+//! do not fit into the queue are dropped and counted, so that telemetry never delays events.
+
+use actors::losses::{Loss, Losses};
+use async_trait::async_trait;
+use host::http;
+use opentelemetry::KeyValue;
+use opentelemetry_http::{Bytes, HttpClient, HttpError, Request, Response};
+use opentelemetry_otlp::{SpanExporter, WithExportConfig as _, WithHttpConfig as _};
+use opentelemetry_sdk::Resource;
+use opentelemetry_sdk::error::OTelSdkResult;
+use opentelemetry_sdk::trace::{self, BatchSpanProcessor, SpanData, SpanProcessor as _};
+use std::sync::Arc;
+use std::sync::atomic::AtomicBool;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+use tokio::sync::Semaphore;
+
+/// Time for an answer; spans of so long find room in the queue under load.
+const PATIENCE: Duration = Duration::from_secs(10);
+
+/// Time to send what is left when the node ends.
+const END: Duration = Duration::from_secs(1);
+
+/// A client of a trace collector.
+pub struct Collector {
+    processor: Option<BatchSpanProcessor>,
+    /// The free slots of the processor's queue. The SDK does not report the spans that it drops.
+    slots: Arc<Semaphore>,
+    losses: Losses,
+}
+
+/// Returns the size of the processor's queue, which the SDK reads from the same variable.
+fn queue_size() -> usize {
+    let size = std::env::var(trace::OTEL_BSP_MAX_QUEUE_SIZE).ok();
+    size.and_then(|size| size.parse().ok()).unwrap_or(trace::OTEL_BSP_MAX_QUEUE_SIZE_DEFAULT)
+}
+
+impl Collector {
+    /// To the one at this address, for a node. Further headers are taken from
+    /// `OTEL_EXPORTER_OTLP_HEADERS`, as other programs do.
+    pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
+        let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
+        let slots = Arc::new(Semaphore::new(queue_size()));
+        let agent = http::client(PATIENCE).tls_config(http::tls(http::roots())).build().into();
+        let away = AtomicBool::default();
+        let client = Client { agent, url: url.clone(), away, losses: losses.clone() };
+        let exporter =
+            SpanExporter::builder().with_http().with_http_client(client).with_endpoint(url).build();
+        let mut processor = match exporter {
+            Ok(inner) => {
+                BatchSpanProcessor::builder(Exporter { inner, slots: Arc::clone(&slots) }).build()
+            }
+            Err(error) => {
+                tracing::warn!("no traces are sent: {error}");
+                return Self { processor: None, slots, losses };
+            }
+        };
+        let about = [
+            KeyValue::new("service.version", env!("CARGO_PKG_VERSION")),
+            KeyValue::new("service.instance.id", node.to_owned()),
+            KeyValue::new("cloud.region", region.to_owned()),
+        ];
+        let about = Resource::builder().with_service_name("watchfire").with_attributes(about);
+        processor.set_resource(&about.build());
+        Self { processor: Some(processor), slots, losses }
+    }
+
+    /// Queues a span for export, or counts it as dropped if the queue is full.
+    pub fn send(&self, span: SpanData) {
+        let Some(processor) = &self.processor else { return };
+        match self.slots.try_acquire() {
+            Ok(slot) => {
+                slot.forget();
+                processor.on_end(span);
+            }
+            Err(_) => self.losses.record(Loss::TraceSpanDropped, 1),
+        }
+    }
+}
+
+impl Drop for Collector {
+    fn drop(&mut self) {
+        if let Some(processor) = &self.processor {
+            // What a collector does not take within that time is lost with the process.
+            let _ = processor.shutdown_with_timeout(END);
+        }
+    }
+}
+
+/// Frees the queue slots of each batch that the processor hands to the OTLP exporter.
+#[derive(Debug)]
+struct Exporter {
+    inner: SpanExporter,
+    slots: Arc<Semaphore>,
+}
+
+impl trace::SpanExporter for Exporter {
+    async fn export(&self, batch: Vec<SpanData>) -> OTelSdkResult {
+        self.slots.add_permits(batch.len());
+        self.inner.export(batch).await
+    }
+
+    fn shutdown_with_timeout(&self, timeout: Duration) -> OTelSdkResult {
+        self.inner.shutdown_with_timeout(timeout)
+    }
+
+    fn set_resource(&mut self, resource: &Resource) {
+        self.inner.set_resource(resource);
+    }
+}
+
+/// Waits where it is asked: on the thread of the batches.
+#[derive(Debug)]
+struct Client {
+    agent: ureq::Agent,
+    url: String,
+    /// Whether somebody was told that it does not answer.
+    away: AtomicBool,
+    losses: Losses,
+}
+
+#[async_trait]
+impl HttpClient for Client {
+    async fn send_bytes(&self, request: Request<Bytes>) -> Result<Response<Bytes>, HttpError> {
+        let (parts, body) = request.into_parts();
+        let answer = self.agent.run(Request::from_parts(parts, &body[..]));
+        let problem = match &answer {
+            Ok(answer) if answer.status().is_success() => None,
+            Ok(answer) => Some(format!("it answers with {}", answer.status())),
+            Err(error) => Some(error.to_string()),
+        };
+        self.losses.record(Loss::TraceExportFailed, u64::from(problem.is_some()));
+        if self.away.swap(problem.is_some(), Relaxed) != problem.is_some() {
+            match problem {
+                Some(why) => tracing::warn!("{} takes no traces: {why}", self.url),
+                None => tracing::info!("{} takes traces again", self.url),
+            }
+        }
+        let (parts, mut body) = answer?.into_parts();
+        Ok(Response::from_parts(parts, body.read_to_vec()?.into()))
+    }
+}

@@ -1,0 +1,92 @@
+//! Events that come again, since their sender had no answer.
+
+use super::{Dealing, Error};
+use crate::message::{Batch, Copies, Durability};
+use std::collections::{BTreeMap, BTreeSet};
+use threat::entity::Entity;
+use threat::{Text, ThreatClass, ThreatId};
+
+impl Dealing {
+    /// Up to where events of a source were dealt for a workload.
+    fn dealt(&self, source: &str, workload: u32) -> u64 {
+        let ends = self.sources.get(source).map(|source| &source.ends);
+        ends.and_then(|ends| ends.get(&workload)).copied().unwrap_or_default()
+    }
+
+    /// Whether some of the events were dealt before and have no verdict on disk yet.
+    pub(super) fn is_under_way(
+        &self,
+        source: &str,
+        batches: &[Batch],
+        workloads: &[Vec<u32>],
+    ) -> Result<bool, Error> {
+        let events = batches.iter().zip(workloads).flat_map(|(batch, workloads)| {
+            batch.events.iter().map(|event| event.position.offset).zip(workloads)
+        });
+        let again = events.filter(|(offset, workload)| *offset < self.dealt(source, **workload));
+        for workload in again.map(|(_, workload)| *workload).collect::<BTreeSet<_>>() {
+            if self.making.ledger.end(workload, source)? < self.dealt(source, workload) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
+    }
+
+    /// Leaves out what was judged before. What is known of it is given back, since a sender that
+    /// asks again may have asked because copies of it could not be placed.
+    pub(super) fn leave_out(
+        &mut self,
+        (source, (from, to)): (&Text, (u64, u64)),
+        durability: Durability,
+        batches: &mut Vec<Batch>,
+        workloads: Vec<Vec<u32>>,
+    ) -> Result<(Copies, Vec<Vec<u32>>), Error> {
+        let distinct: BTreeSet<u32> = workloads.iter().flatten().copied().collect();
+        let mut before = BTreeMap::new();
+        for workload in distinct {
+            let stored = self.making.ledger.end(workload, source)?;
+            let dealt = self.dealt(source, workload);
+            before.insert(workload, stored.max(dealt));
+        }
+        let (mut again, mut known) = (BTreeSet::new(), BTreeSet::new());
+        let mut left = Vec::with_capacity(batches.len());
+        let mut left_workloads = Vec::with_capacity(batches.len());
+        for (mut batch, workloads) in std::mem::take(batches).into_iter().zip(workloads) {
+            let judged = |(event, workload): &(threat::Event, u32)| {
+                before.get(workload).is_some_and(|end| event.position.offset < *end)
+            };
+            let events = std::mem::take(&mut batch.events).into_iter().zip(workloads);
+            let (old, new): (Vec<_>, Vec<_>) = events.partition(judged);
+            for (event, workload) in old {
+                again.insert(workload);
+                if durability > Durability::Local {
+                    let user = event.user.clone().map(Entity::User);
+                    let entities = [event.entity(), event.actor()].into_iter().chain(user);
+                    known.extend(entities.map(|entity| (entity, event.time.hour())));
+                }
+            }
+            let (events, workloads): (Vec<_>, Vec<u32>) = new.into_iter().unzip();
+            if let Some(source) = self.sources.get_mut(source) {
+                source.ends.extend(workloads.iter().map(|workload| (*workload, to)));
+            }
+            if !events.is_empty() {
+                batch.events = events;
+                left.push(batch);
+                left_workloads.push(workloads);
+            }
+        }
+        *batches = left;
+        let mut copies = Copies::default();
+        if durability > Durability::Local {
+            for workload in again {
+                let latest = self.making.ledger.latest(workload, source)?;
+                copies.ledger.extend(latest.into_iter().filter(|e| e.end > from));
+            }
+            for (entity, hour) in known {
+                let ids = ThreatClass::ALL.map(|class| ThreatId::of(&entity, class, hour));
+                copies.threats.extend(ids.iter().filter_map(|id| self.making.threats.get(*id)));
+            }
+        }
+        Ok((copies, left_workloads))
+    }
+}

@@ -1,0 +1,297 @@
+//! Small values that any node can read after one node has written them and failed.
+//!
+//! Ingest stores idempotency receipts and log headers here. They change with every request, which
+//! is too often for the control log, and need no order between names. So each is a last-writer-wins
+//! register: a write goes to all nodes and completes when a majority has it on disk, and a read
+//! takes the newest value among a majority. Nodes of earlier releases refuse both requests. They
+//! count as empty replicas, so that ingest continues during a rolling upgrade.
+
+use super::ingest::Ingest;
+use super::limits::KEEP_TIME;
+use super::message::{DataRequest, DataResponse, decode_told, encode};
+use actors::ports::{Clock, Threads};
+use cluster::fabric::{Fabric, Lane};
+use cluster::topology::ClusterView;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+use std::sync::atomic::AtomicI64;
+use std::sync::atomic::Ordering::Relaxed;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+use store::{Commit, Store};
+use threat::{Timestamp, codec, lock};
+use tokio::sync::mpsc;
+
+/// The prefix of registers in the store's table of checkpoints.
+const PREFIX: &str = "register/";
+
+/// The version of a stored [`Register`].
+const VERSION: u8 = 1;
+
+/// Registers in one response. The largest have 80 KB, so these fit into a frame.
+const MAX_REGISTERS: usize = 32;
+
+/// Time between two scans for expired registers.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(600);
+
+/// A named value.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Register {
+    name: String,
+    /// A hybrid logical clock in microseconds. The greater version wins.
+    version: i64,
+    expires: Timestamp,
+    /// JSON, so that later releases can add fields.
+    value: String,
+}
+
+/// A failed read or write. A failed write may still take effect.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// Too few nodes answered.
+    #[error("a majority of the nodes is not reachable")]
+    NoQuorum,
+    /// The local store failed.
+    #[error(transparent)]
+    Store(#[from] store::Error),
+    /// A value could not be encoded or decoded.
+    #[error("invalid register: {0}")]
+    Format(String),
+    /// The node is shutting down.
+    #[error(transparent)]
+    Stopped(#[from] tokio::task::JoinError),
+}
+
+fn format_error(error: impl ToString) -> Error {
+    Error::Format(error.to_string())
+}
+
+/// Not `Refused`, which is how an earlier release responds and counts towards the majority.
+fn failure(error: Error) -> DataResponse {
+    DataResponse::Waits(error.to_string())
+}
+
+/// The replicas that a write waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WaitFor {
+    /// A majority, for values that are read with [`Registers::read`].
+    Majority,
+    /// All that answer in time, for values that are read with [`Registers::read_local`].
+    All,
+}
+
+/// This node's copy of the registers.
+struct Replica {
+    store: Arc<Store>,
+    clock: Arc<dyn Clock>,
+    /// The time of the last sweep. The lock also makes comparing and storing a version atomic.
+    swept: Mutex<Duration>,
+}
+
+impl Replica {
+    /// Returns the newest registers whose names start with `prefix`.
+    fn read(&self, prefix: &str) -> Result<Vec<Register>, Error> {
+        let (view, now) = (self.store.view()?, self.clock.wall());
+        let mut found = Vec::new();
+        for key in view.checkpoint_names(&format!("{PREFIX}{prefix}"))? {
+            found.extend(load(&view, &key)?.filter(|register| register.expires > now));
+        }
+        found.sort_by_key(|register| Reverse(register.version));
+        found.truncate(MAX_REGISTERS);
+        Ok(found)
+    }
+
+    /// Stores a register durably, unless a newer version is stored.
+    fn write(&self, register: &Register) -> Result<(), Error> {
+        let mut swept = lock(&self.swept);
+        let (view, key) = (self.store.view()?, format!("{PREFIX}{}", register.name));
+        if load(&view, &key)?.is_some_and(|stored| stored.version >= register.version) {
+            return Ok(());
+        }
+        let bytes = codec::encode(VERSION, register).map_err(format_error)?;
+        let mut commit =
+            Commit { checkpoints: vec![(key, bytes)], durable: true, ..Commit::default() };
+        if self.clock.now() >= *swept + SWEEP_INTERVAL {
+            *swept = self.clock.now();
+            commit.forget_checkpoints = expired(&view, self.clock.wall())?;
+        }
+        self.store.commit(&commit)?;
+        Ok(())
+    }
+}
+
+fn load(view: &store::View, key: &str) -> Result<Option<Register>, Error> {
+    view.checkpoint(key)?
+        .map(|bytes| codec::decode(VERSION, &bytes).map_err(format_error))
+        .transpose()
+}
+
+fn expired(view: &store::View, now: Timestamp) -> Result<Vec<String>, Error> {
+    let mut keys = Vec::new();
+    for key in view.checkpoint_names(PREFIX)? {
+        if load(view, &key)?.is_some_and(|register| register.expires <= now) {
+            keys.push(key);
+        }
+    }
+    Ok(keys)
+}
+
+/// The registers of a cluster, as one node reaches them.
+pub struct Registers {
+    local: Arc<Replica>,
+    fabric: Arc<Fabric>,
+    view: Arc<dyn ClusterView>,
+    threads: Threads,
+    /// The greatest version seen, so that a write wins over every value that was read before it.
+    latest: AtomicI64,
+}
+
+impl Registers {
+    pub(super) fn new(
+        store: Arc<Store>,
+        ingest: &Ingest,
+        threads: Threads,
+        clock: Arc<dyn Clock>,
+    ) -> Self {
+        let local = Arc::new(Replica { store, clock, swept: Mutex::default() });
+        let (fabric, view) = (Arc::clone(&ingest.fabric), Arc::clone(&ingest.view));
+        Self { local, fabric, view, threads, latest: AtomicI64::new(0) }
+    }
+
+    /// Answers another node's read.
+    pub(super) async fn serve_read(&self, prefix: &str) -> DataResponse {
+        self.load(prefix).await.map_or_else(failure, DataResponse::Registers)
+    }
+
+    /// Answers another node's write.
+    pub(super) async fn serve_write(&self, register: Register) -> DataResponse {
+        self.save(register).await.map_or_else(failure, |()| DataResponse::Kept)
+    }
+
+    /// Returns the values whose names start with `prefix`, according to a majority.
+    pub async fn read<T: DeserializeOwned>(&self, prefix: &str) -> Result<Vec<T>, Error> {
+        let request = DataRequest::ReadRegisters { prefix: prefix.to_owned() };
+        let remote = self.broadcast(&request, WaitFor::Majority).await?;
+        let mut all = self.load(prefix).await?;
+        for response in remote {
+            if let DataResponse::Registers(registers) = response {
+                all.extend(registers);
+            }
+        }
+        self.newest_values(all)
+    }
+
+    /// Returns the values whose names start with `prefix`, according to this node.
+    pub async fn read_local<T: DeserializeOwned>(&self, prefix: &str) -> Result<Vec<T>, Error> {
+        self.newest_values(self.load(prefix).await?)
+    }
+
+    /// Stores a value for `lifetime`.
+    pub async fn write(
+        &self,
+        name: &str,
+        value: &impl Serialize,
+        lifetime: Duration,
+        wait_for: WaitFor,
+    ) -> Result<(), Error> {
+        let now = self.local.clock.wall();
+        self.latest.fetch_max(now.micros(), Relaxed);
+        let register = Register {
+            name: name.to_owned(),
+            version: self.latest.fetch_add(1, Relaxed) + 1,
+            expires: now.plus_secs(lifetime.as_secs_f64()),
+            value: serde_json::to_string(value).map_err(format_error)?,
+        };
+        let request = DataRequest::WriteRegister(register.clone());
+        let (local, remote) = tokio::join!(self.save(register), self.broadcast(&request, wait_for));
+        local.and(remote.map(drop))
+    }
+
+    async fn load(&self, prefix: &str) -> Result<Vec<Register>, Error> {
+        let (local, prefix) = (Arc::clone(&self.local), prefix.to_owned());
+        self.threads.wait(move || local.read(&prefix)).await?
+    }
+
+    async fn save(&self, register: Register) -> Result<(), Error> {
+        let local = Arc::clone(&self.local);
+        self.threads.wait(move || local.write(&register)).await?
+    }
+
+    fn newest_values<T: DeserializeOwned>(&self, mut all: Vec<Register>) -> Result<Vec<T>, Error> {
+        all.sort_by_key(|register| register.version);
+        self.latest.fetch_max(all.last().map_or(0, |register| register.version), Relaxed);
+        let newest: BTreeMap<_, _> = all.into_iter().map(|it| (it.name, it.value)).collect();
+        newest.values().map(|value| serde_json::from_str(value).map_err(format_error)).collect()
+    }
+
+    /// Sends a request to all other nodes, and returns responses that make a majority with this
+    /// node. The remaining requests complete in the background.
+    async fn broadcast(
+        &self,
+        request: &DataRequest,
+        wait_for: WaitFor,
+    ) -> Result<Vec<DataResponse>, Error> {
+        let body = encode(request, &[]).map_err(format_error)?;
+        let peers = self.view.peers();
+        let quorum = peers.len().div_ceil(2);
+        let wanted = if wait_for == WaitFor::All { peers.len() } else { quorum };
+        let (sender, mut receiver) = mpsc::channel(peers.len().max(1));
+        for peer in peers {
+            let (fabric, body, sender) = (Arc::clone(&self.fabric), body.clone(), sender.clone());
+            tokio::spawn(async move {
+                let reply = fabric.ask(&peer.address, peer.node, Lane::Data, body, KEEP_TIME).await;
+                match reply.ok().and_then(|bytes| decode_told(&bytes).ok()) {
+                    None | Some(DataResponse::Waits(_)) => {}
+                    // The receiver is gone once it has enough responses.
+                    Some(response) => drop(sender.try_send(response)),
+                }
+            });
+        }
+        drop(sender);
+        let mut responses = Vec::new();
+        while responses.len() < wanted
+            && let Some(response) = receiver.recv().await
+        {
+            responses.push(response);
+        }
+        if responses.len() < quorum { Err(Error::NoQuorum) } else { Ok(responses) }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use host::SystemClock;
+
+    fn replica(directory: &tempfile::TempDir) -> Replica {
+        let store = Arc::new(Store::open(&directory.path().join("events.redb")).unwrap());
+        Replica { store, clock: Arc::new(SystemClock::start()), swept: Mutex::default() }
+    }
+
+    fn register(name: &str, version: i64, expires: i64) -> Register {
+        let expires = Timestamp::from_micros(expires);
+        Register { name: name.into(), version, expires, value: version.to_string() }
+    }
+
+    #[test]
+    fn delayed_write_does_not_replace_a_newer_version() {
+        let directory = tempfile::tempdir().unwrap();
+        let replica = replica(&directory);
+        replica.write(&register("a", 2, i64::MAX)).unwrap();
+        replica.write(&register("a", 1, i64::MAX)).unwrap();
+        assert_eq!(replica.read("a").unwrap()[0].value, "2");
+    }
+
+    #[test]
+    fn expired_register_is_hidden_and_swept() {
+        let directory = tempfile::tempdir().unwrap();
+        let replica = replica(&directory);
+        replica.write(&register("old", 1, 1)).unwrap();
+        replica.write(&register("live", 1, i64::MAX)).unwrap();
+        assert_eq!(replica.read("").unwrap().len(), 1);
+        let view = replica.store.view().unwrap();
+        assert_eq!(expired(&view, replica.clock.wall()).unwrap(), ["register/old"]);
+    }
+}

@@ -1,0 +1,277 @@
+//! The entry point for records that senders push: HTTP requests, syslog and NATS messages.
+//!
+//! Such records have no file around them, so the gateway supplies what a file would: a position
+//! that lets the data path recognize a retry ([`streams`]), and the table headers that arrived in
+//! earlier requests ([`headers`]).
+
+mod headers;
+mod semaphores;
+mod streams;
+
+pub use semaphores::Semaphores;
+pub use streams::Position;
+
+use datapath::accounting::{IngestStats, Tally};
+use datapath::limits::{APPEND_WEIGHT, CHUNK_BYTES, RECORD_BYTES};
+use datapath::message::{Durability, set_aside};
+use datapath::registers::{self, Registers, WaitFor};
+use datapath::{DataPath, Unavailable};
+use headers::HeaderStore;
+use host::clock::{Clock as _, SystemClock, date};
+use host::timezone::Timezone;
+use intake::{Decoder, Options};
+use pipeline::recognition::Kinds;
+use serde::{Deserialize, Serialize};
+use std::sync::{Arc, Weak};
+use std::time::Duration;
+use streams::Streams;
+use threat::{EventBatch, IntakeCounts, Text};
+
+/// How long the retry of an acknowledged request is recognized. The sender lost the response, and
+/// retries within seconds or minutes.
+const RECEIPT_LIFETIME: Duration = Duration::from_secs(3_600);
+
+/// How long an unacknowledged request can be resumed: senders keep retrying through an outage.
+pub const PENDING_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3_600);
+
+/// A request that was not completed. Some of its events may have been analyzed.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The owners of its events did not confirm them.
+    #[error(transparent)]
+    Unavailable(#[from] Unavailable),
+    /// Its receipt or headers could not be read or stored.
+    #[error(transparent)]
+    Registers(#[from] registers::Error),
+    /// The data path is gone.
+    #[error("this node is shutting down")]
+    Stopped,
+}
+
+/// Complete records from one source.
+#[derive(Clone, Copy)]
+pub struct Request<'a> {
+    /// The name of the source in metrics and warnings, such as `http:shipper`.
+    pub source: &'a str,
+    /// The records, in any supported format.
+    pub records: &'a [u8],
+    /// The zone of timestamps that name none.
+    pub timezone: &'a Timezone,
+    /// Where verdicts must be stored before the request completes.
+    pub durability: Durability,
+}
+
+/// Receives the line number and the error of each record that could not be parsed.
+pub type OnRejection<'a> = &'a mut (dyn FnMut(u64, &intake::Error) + Send);
+
+/// The result of a completed request.
+#[derive(Clone, Debug)]
+pub struct Outcome {
+    /// The position of its first byte.
+    pub start: Position,
+    /// The position for the next request.
+    pub end: Position,
+    /// The decoder's counts.
+    pub counts: IntakeCounts,
+    /// Its records by outcome.
+    pub tally: Tally,
+    /// The first records that could not be parsed: line, error and excerpt.
+    pub examples: Vec<(u64, String, String)>,
+}
+
+/// The stored state of a request with an idempotency key.
+#[derive(Serialize, Deserialize)]
+struct Receipt {
+    position: Position,
+    /// The durability with which the request was acknowledged, if it was.
+    acknowledged: Option<Durability>,
+}
+
+/// Decodes pushed records and passes their events to the data path.
+pub struct Gateway {
+    /// Weak, because the data path owns the actors that own the gateway.
+    data: Weak<DataPath>,
+    stats: Arc<IngestStats>,
+    clock: SystemClock,
+    streams: Streams,
+    headers: HeaderStore,
+    /// Makes a retry wait for an attempt that still runs at this node.
+    attempts: Semaphores,
+}
+
+impl Gateway {
+    /// Creates the gateway of a node.
+    pub fn new(data: &Arc<DataPath>) -> Self {
+        Self {
+            data: Arc::downgrade(data),
+            stats: Arc::clone(data.stats()),
+            clock: SystemClock::start(),
+            streams: Streams::default(),
+            headers: HeaderStore::new(),
+            attempts: Semaphores::new(1),
+        }
+    }
+
+    fn data(&self) -> Result<Arc<DataPath>, Error> {
+        self.data.upgrade().ok_or(Error::Stopped)
+    }
+
+    /// Returns the node's ingest counters.
+    pub fn stats(&self) -> &IngestStats {
+        &self.stats
+    }
+
+    /// Returns the cluster's registers.
+    pub fn registers(&self) -> Result<Arc<Registers>, Error> {
+        Ok(self.data()?.registers()?)
+    }
+
+    /// Analyzes and counts a request without an idempotency key.
+    pub async fn submit(
+        &self,
+        request: Request<'_>,
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Outcome, Error> {
+        let lease = self.streams.lease(request.source, blake3::hash(request.records));
+        let outcome = self.append(request, &lease.position, on_rejection).await?;
+        lease.complete(outcome.end.clone());
+        Ok(outcome)
+    }
+
+    /// Analyzes and counts a request once, however often and wherever it is retried with `key`.
+    ///
+    /// The request's position is stored on a majority of the nodes before any event is analyzed.
+    /// A retry sends the events at the same position, where the data path skips those it has seen.
+    pub async fn submit_once(
+        &self,
+        request: Request<'_>,
+        key: &[u8],
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Outcome, Error> {
+        let (name, registers) = (receipt_name(request, key), self.registers()?);
+        let _attempt = self.attempts.acquire(&name, 1).await;
+        let earlier: Option<Receipt> = registers.read(&name).await?.pop();
+        let is_first = earlier.is_none();
+        let mut receipt = earlier.unwrap_or_else(|| Receipt {
+            position: self.streams.take(request.source),
+            acknowledged: None,
+        });
+        if let Some(durability) = receipt.acknowledged {
+            let analyzes = durability < request.durability;
+            let outcome = self.process(request, &receipt.position, analyzes, on_rejection).await?;
+            self.stats().record(request.source, &outcome.tally.as_duplicate());
+            return Ok(outcome);
+        }
+        // Also on a retry: the first write may have reached only a minority.
+        registers.write(&name, &receipt, PENDING_LIFETIME, WaitFor::Majority).await?;
+        let outcome = self.append(request, &receipt.position, on_rejection).await?;
+        if is_first {
+            self.streams.release(request.source, outcome.end.clone());
+        }
+        receipt.acknowledged = Some(request.durability);
+        let written = registers.write(&name, &receipt, RECEIPT_LIFETIME, WaitFor::Majority).await;
+        if let Err(error) = written {
+            // The pending receipt still prevents a second analysis.
+            tracing::debug!(source = request.source, %error, "receipt not updated");
+        }
+        Ok(outcome)
+    }
+
+    /// Analyzes and counts a request at a position that the caller manages. After an error, only
+    /// the same records may be sent at that position.
+    pub async fn append(
+        &self,
+        request: Request<'_>,
+        position: &Position,
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Outcome, Error> {
+        let outcome = self.process(request, position, true, on_rejection).await?;
+        self.stats().record(request.source, &outcome.tally);
+        Ok(outcome)
+    }
+
+    /// Decodes a request piece by piece, so that the events of a large one are never all in memory.
+    async fn process(
+        &self,
+        request: Request<'_>,
+        start: &Position,
+        analyzes: bool,
+        on_rejection: OnRejection<'_>,
+    ) -> Result<Outcome, Error> {
+        let (data, registers) = (self.data()?, &*self.registers()?);
+        let headers = self.headers.load(registers, request.source, self.clock.now()).await?;
+        let mut decoder = Decoder::for_sender(self.options(request.timezone), headers.clone());
+        decoder.list_rejections();
+        let (stream, mut offset) = (Text::from(&*start.stream), start.offset);
+        let (mut tally, mut kinds) = (Tally::default(), Kinds::default());
+        let mut chunks = request.records.chunks(CHUNK_BYTES).peekable();
+        while let Some(chunk) = chunks.next() {
+            decoder.push(chunk);
+            let is_last = chunks.peek().is_none();
+            if is_last {
+                decoder.finish();
+            }
+            while let Some(batches) = next_batches(&mut decoder, is_last, start.offset, &mut offset)
+            {
+                batches.iter().for_each(|(batch, _)| kinds.observe(batch));
+                if analyzes {
+                    data.analyze(&stream, request.durability, &batches).await?;
+                }
+            }
+            for (line, error) in decoder.take_rejections() {
+                tally.reject((&error).into(), 1, || error.to_string());
+                on_rejection(line, &error);
+            }
+            tokio::task::yield_now().await;
+        }
+        let latest = decoder.sender_headers();
+        if analyzes && latest != headers {
+            self.headers.store(registers, request.source, latest).await?;
+        }
+        let counts = decoder.counts();
+        tally.set_events(counts.events, &kinds, &*data.rules()?);
+        let end = Position { stream: start.stream.clone(), offset };
+        Ok(Outcome { start: start.clone(), end, counts, tally, examples: set_aside(&decoder) })
+    }
+
+    fn options(&self, timezone: &Timezone) -> Options {
+        let now = self.clock.wall();
+        let mut options = Options {
+            utc_offset_seconds: timezone.offset_at(now),
+            max_record_bytes: RECORD_BYTES,
+            ..Options::default()
+        };
+        date(&mut options, now);
+        options
+    }
+}
+
+/// The name covers the records, so a key that is reused for other records cannot suppress them.
+fn receipt_name(request: Request<'_>, key: &[u8]) -> String {
+    let mut hasher = blake3::Hasher::new();
+    for part in [request.source.as_bytes(), key, request.records] {
+        hasher.update(&(part.len() as u64).to_le_bytes()).update(part);
+    }
+    format!("receipt/{}", &hasher.finalize().to_hex()[..32])
+}
+
+/// Decodes as many batches as the data path takes at once, each with the stream offset before it.
+/// The decoder counts from the start of the request, which lies at `base` in the stream.
+fn next_batches(
+    decoder: &mut Decoder,
+    flush: bool,
+    base: u64,
+    offset: &mut u64,
+) -> Option<Vec<(EventBatch, u64)>> {
+    let (mut batches, mut weight) = (Vec::new(), 0);
+    while weight < APPEND_WEIGHT
+        && let Some(mut batch) = decoder.next_batch(flush)
+    {
+        weight += batch.events.iter().map(intake::weight).sum::<usize>();
+        batch.events.iter_mut().for_each(|event| event.position.offset += base);
+        batch.end_offset += base;
+        let start = std::mem::replace(offset, batch.end_offset);
+        batches.push((batch, start));
+    }
+    (!batches.is_empty()).then_some(batches)
+}

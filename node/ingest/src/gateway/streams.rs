@@ -1,0 +1,119 @@
+//! Assigns requests their positions in the data path's byte streams.
+//!
+//! The data path skips events whose offset lies before the end of what it has analyzed of their
+//! stream. That makes it safe to send a request again at the same position. It also means that
+//! nothing else may follow in a stream until the request is complete. Streams are reused, because
+//! each leaves entries in the ledger; a sender has as many as it has concurrent requests.
+
+use host::entropy::secret;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::Mutex;
+use threat::lock;
+
+/// Interrupted requests of one source that can be resumed: the burst that its rate limit allows.
+const MAX_INTERRUPTED: usize = 200;
+
+/// A byte offset in a stream.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Position {
+    /// The name of the stream in the ledger.
+    pub stream: String,
+    /// Bytes before this position.
+    pub offset: u64,
+}
+
+impl Position {
+    /// Returns the start of a new stream.
+    pub fn new(prefix: &str) -> Self {
+        Self { stream: format!("{prefix}#{}", &secret()[..12]), offset: 0 }
+    }
+}
+
+#[derive(Default)]
+struct SourceStreams {
+    idle: Vec<Position>,
+    interrupted: VecDeque<(blake3::Hash, Position)>,
+}
+
+/// The streams of all HTTP senders at this node.
+#[derive(Default)]
+pub(super) struct Streams(Mutex<BTreeMap<String, SourceStreams>>);
+
+impl Streams {
+    /// Takes the end of an idle stream, or starts a new one.
+    pub fn take(&self, source: &str) -> Position {
+        let idle = lock(&self.0).get_mut(source).and_then(|streams| streams.idle.pop());
+        idle.unwrap_or_else(|| Position::new(source))
+    }
+
+    /// Returns a stream to the pool after its request has completed.
+    pub fn release(&self, source: &str, end: Position) {
+        lock(&self.0).entry(source.to_owned()).or_default().idle.push(end);
+    }
+
+    /// Leases a position for a request without an idempotency key. If a request with the same body
+    /// was never acknowledged, this is its retry and resumes at its position.
+    pub fn lease<'a>(&'a self, source: &'a str, body: blake3::Hash) -> Lease<'a> {
+        let resumed = lock(&self.0).get_mut(source).and_then(|streams| {
+            let index = streams.interrupted.iter().position(|(hash, _)| *hash == body)?;
+            streams.interrupted.remove(index)
+        });
+        let position = resumed.map_or_else(|| self.take(source), |(_, position)| position);
+        Lease { streams: self, source, body, position, end: None }
+    }
+}
+
+/// The position of a running request. Dropping it before [`Lease::complete`], as happens when the
+/// client disconnects, reserves the position for a retry.
+pub(super) struct Lease<'a> {
+    streams: &'a Streams,
+    source: &'a str,
+    body: blake3::Hash,
+    pub position: Position,
+    end: Option<Position>,
+}
+
+impl Lease<'_> {
+    /// Marks the request as analyzed up to `end`.
+    pub fn complete(mut self, end: Position) {
+        self.end = Some(end);
+    }
+}
+
+impl Drop for Lease<'_> {
+    fn drop(&mut self) {
+        if let Some(end) = self.end.take() {
+            return self.streams.release(self.source, end);
+        }
+        let mut all = lock(&self.streams.0);
+        let interrupted = &mut all.entry(self.source.to_owned()).or_default().interrupted;
+        if interrupted.len() == MAX_INTERRUPTED {
+            interrupted.pop_front();
+        }
+        interrupted.push_back((self.body, self.position.clone()));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn identical_request_follows_a_completed_one() {
+        let (streams, body) = (Streams::default(), blake3::hash(b"x"));
+        let first = streams.lease("a", body);
+        let end = Position { offset: 9, ..first.position.clone() };
+        first.complete(end.clone());
+        assert_ne!(streams.lease("b", body).position.stream, end.stream);
+        assert_eq!(streams.lease("a", body).position, end);
+    }
+
+    #[test]
+    fn interrupted_stream_is_reserved_for_the_retry() {
+        let (streams, body) = (Streams::default(), blake3::hash(b"x"));
+        let interrupted = streams.lease("a", body).position.clone();
+        assert_ne!(streams.lease("a", blake3::hash(b"y")).position.stream, interrupted.stream);
+        assert_eq!(streams.lease("a", body).position, interrupted);
+    }
+}

@@ -1,0 +1,208 @@
+//! Reads one stream, and analyzes each message once although NATS delivers at least once.
+//!
+//! Before a batch is analyzed, its position and its messages are stored in a register. A node that
+//! receives a redelivery finds the batch there, and sends all of it again at the same position,
+//! where the data path skips the events that it has seen. A part of the batch would not do: the
+//! data path would then skip the events before that part, analyzed or not.
+
+use super::{Counts, Settings};
+use crate::adapters::nats::{Consumer, Message, MessageId};
+use crate::gateway::{Gateway, PENDING_LIFETIME, Position, Request};
+use datapath::message::Durability;
+use datapath::registers::WaitFor;
+use serde::{Deserialize, Serialize};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+use tokio::time::{interval, sleep};
+
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// How often the server hears that a batch is still being analyzed.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Batches that a reader remembers as complete, so that it need not replay them.
+const MAX_COMPLETED: usize = 64;
+
+/// Messages that are analyzed together.
+#[derive(Serialize, Deserialize)]
+struct Batch {
+    position: Position,
+    /// Each message with the bytes that it adds to the records.
+    messages: Vec<(MessageId, usize)>,
+}
+
+pub(super) struct Reader {
+    settings: Settings,
+    gateway: Arc<Gateway>,
+    counts: Arc<Counts>,
+    /// The name in metrics and warnings.
+    source: String,
+    /// The position of the next batch.
+    position: Position,
+    completed: VecDeque<Position>,
+}
+
+/// Appends a payload as whole lines.
+fn push_payload(records: &mut Vec<u8>, payload: &[u8]) {
+    records.extend_from_slice(payload);
+    if !payload.ends_with(b"\n") {
+        records.push(b'\n');
+    }
+}
+
+impl Reader {
+    pub fn new(settings: Settings, gateway: Arc<Gateway>, counts: Arc<Counts>) -> Self {
+        let source = format!("nats:{}", settings.stream);
+        let position = Position::new(&source);
+        Self { settings, gateway, counts, source, position, completed: VecDeque::new() }
+    }
+
+    /// Reads the stream forever, and reconnects after errors.
+    pub async fn run(mut self) {
+        loop {
+            let Err(error) = self.read().await;
+            let error = format!("cannot read from {}: {error}", self.settings.place());
+            self.gateway.stats().record_error(&self.source, &error);
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    async fn read(&mut self) -> Result<std::convert::Infallible, String> {
+        let mut consumer = Consumer::open(&self.settings).await?;
+        self.gateway.stats().clear_error(&self.source);
+        let (stream, server) = (&self.settings.stream, self.settings.place());
+        tracing::info!(target: "logs", "reads {stream} of {server}");
+        loop {
+            let messages = consumer.next().await?;
+            let keep_alive = async {
+                let mut ticks = interval(PROGRESS_INTERVAL);
+                ticks.tick().await;
+                loop {
+                    ticks.tick().await;
+                    consumer.extend(&messages).await;
+                }
+            };
+            tokio::select! {
+                () = self.process(&consumer, &messages) => {}
+                () = keep_alive => {}
+            }
+            // The register of a stream holds its last batch, which must stay if it may come again.
+            if !consumer.acknowledge(&messages).await {
+                self.position = Position::new(&self.source);
+            }
+        }
+    }
+
+    async fn process(&mut self, consumer: &Consumer, messages: &[Message]) {
+        let replayed = self.replay_earlier_batches(consumer, messages).await;
+        let (mut records, mut ids) = (Vec::new(), Vec::new());
+        for message in messages.iter().filter(|message| !replayed.contains(&message.id())) {
+            let start = records.len();
+            push_payload(&mut records, message.payload());
+            ids.push((message.id(), records.len() - start));
+        }
+        if ids.is_empty() {
+            return;
+        }
+        let batch = Batch { position: self.position.clone(), messages: ids };
+        let name = format!("{}{}", self.register_prefix(), batch.position.stream);
+        self.retry(|| async {
+            let registers = self.gateway.registers()?;
+            Ok(registers.write(&name, &batch, PENDING_LIFETIME, WaitFor::Majority).await?)
+        })
+        .await;
+        self.position = self.analyze(&batch, &records).await;
+    }
+
+    /// Completes the batches that redelivered messages belong to, and returns their messages.
+    async fn replay_earlier_batches(
+        &mut self,
+        consumer: &Consumer,
+        messages: &[Message],
+    ) -> BTreeSet<MessageId> {
+        let mut replayed = BTreeSet::new();
+        if !messages.iter().any(Message::is_redelivered) {
+            return replayed;
+        }
+        let held: BTreeMap<_, _> = messages.iter().map(|it| (it.id(), it.payload())).collect();
+        let prefix = self.register_prefix();
+        let batches: Vec<Batch> =
+            self.retry(|| async { Ok(self.gateway.registers()?.read(&prefix).await?) }).await;
+        for batch in batches {
+            if !batch.messages.iter().any(|(id, _)| held.contains_key(id)) {
+                continue;
+            }
+            if !self.completed.contains(&batch.position) {
+                match rebuild(&batch, &held, consumer).await {
+                    Ok(records) => drop(self.analyze(&batch, &records).await),
+                    Err(error) => {
+                        // Counting the messages twice is better than blocking the stream.
+                        let error = format!("redelivered messages may count twice: {error}");
+                        self.gateway.stats().record_error(&self.source, &error);
+                        continue;
+                    }
+                }
+            }
+            replayed.extend(batch.messages.iter().map(|(id, _)| *id));
+        }
+        replayed
+    }
+
+    /// Analyzes a batch, however long that takes, and returns the position after it.
+    async fn analyze(&mut self, batch: &Batch, records: &[u8]) -> Position {
+        let (source, timezone) = (&*self.source, &self.settings.timezone);
+        let request = Request { source, records, timezone, durability: Durability::Region };
+        let append =
+            || async { self.gateway.append(request, &batch.position, &mut |_, _| ()).await };
+        let outcome = self.retry(append).await;
+        self.counts.messages.fetch_add(batch.messages.len() as u64, Relaxed);
+        self.counts.events.fetch_add(outcome.counts.events, Relaxed);
+        self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
+        self.completed.truncate(MAX_COMPLETED - 1);
+        self.completed.push_front(batch.position.clone());
+        outcome.end
+    }
+
+    async fn retry<T, F>(&self, attempt: impl Fn() -> F) -> T
+    where
+        F: Future<Output = Result<T, crate::gateway::Error>>,
+    {
+        loop {
+            match attempt().await {
+                Ok(value) => return value,
+                Err(error) => tracing::warn!(source = self.source, %error, "ingest is delayed"),
+            }
+            sleep(RETRY_INTERVAL).await;
+        }
+    }
+
+    fn register_prefix(&self) -> String {
+        format!("nats/{}/{}/", self.settings.stream, self.settings.consumer)
+    }
+}
+
+/// Restores the records of a batch from the messages at hand and from the stream.
+async fn rebuild(
+    batch: &Batch,
+    held: &BTreeMap<MessageId, &[u8]>,
+    consumer: &Consumer,
+) -> Result<Vec<u8>, String> {
+    let mut records = Vec::new();
+    for (id, length) in &batch.messages {
+        let end = records.len() + length;
+        match held.get(id) {
+            Some(payload) => push_payload(&mut records, payload),
+            None => match consumer.get(id.sequence).await? {
+                Some(payload) => push_payload(&mut records, &payload),
+                // It was acknowledged or has expired. Blank lines preserve the later offsets.
+                None => records.resize(end, b'\n'),
+            },
+        }
+        if records.len() != end {
+            return Err(format!("message {} has changed", id.sequence));
+        }
+    }
+    Ok(records)
+}

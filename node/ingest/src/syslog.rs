@@ -1,0 +1,249 @@
+//! Syslog over TCP (RFC 6587) and TLS (RFC 5425): what devices and relays send by themselves.
+//!
+//! Nobody acknowledges syslog. So the records of a listener go through one short queue, and
+//! while that is full nothing more is read: senders keep what they cannot hand over.
+
+mod framing;
+
+use crate::gateway::{Gateway, Position, Request};
+use actors::service::{Service, state};
+use cluster::fabric::{BoxStream, Listener as _};
+use cluster::tcp::Door;
+use datapath::accounting::Reason;
+use datapath::message::Durability;
+use framing::Framing;
+use host::timezone::Timezone;
+use host::{files, web};
+use serde::{Deserialize, Serialize};
+use std::io::ErrorKind;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::sync::atomic::AtomicU64;
+use std::sync::atomic::Ordering::Relaxed;
+use std::time::Duration;
+use tokio::io::{AsyncRead, AsyncReadExt as _};
+use tokio::sync::{Semaphore, mpsc};
+use tokio::task::JoinSet;
+use tokio::time::{sleep, timeout};
+use tokio_rustls::TlsAcceptor;
+
+/// Connections of one listener: the devices of a large site. Others wait until one ends.
+const CONNECTIONS: usize = 4_096;
+
+/// Time to shake hands.
+const HANDSHAKE_TIME: Duration = Duration::from_secs(10);
+
+/// Bytes read at once, and pieces that wait to be judged: 16 MiB at most.
+const CHUNK_BYTES: usize = 64 << 10;
+const WAITING: usize = 256;
+
+/// Bytes that are judged together.
+const BATCH_BYTES: usize = 1 << 20;
+
+/// Pause after something that has to be tried again.
+const AGAIN: Duration = Duration::from_secs(1);
+
+/// `[[syslog]]` of a node's configuration.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct Settings {
+    /// An address and a port, such as `0.0.0.0:6514`.
+    pub listen: String,
+    /// Certificates of the server, PEM, its own first. Without them there is no TLS.
+    pub certificate: Option<PathBuf>,
+    /// The key of the certificate, PEM.
+    pub key: Option<PathBuf>,
+    /// Authorities, PEM: who shows no certificate of theirs is turned away.
+    pub clients: Option<PathBuf>,
+    /// The zone of timestamps that name none; UTC by default.
+    #[serde(default)]
+    pub timezone: Timezone,
+}
+
+impl Settings {
+    /// Checks what can be checked without opening anything.
+    ///
+    /// # Errors
+    /// What is wrong, and what to do.
+    pub fn check(&self) -> Result<(), String> {
+        if self.listen.parse::<std::net::SocketAddr>().is_err() {
+            return Err(format!("{:?} is no address and port such as 0.0.0.0:6514", self.listen));
+        }
+        match (&self.certificate, &self.key, &self.clients) {
+            (Some(_), Some(_), _) | (None, None, None) => Ok(()),
+            (None, None, Some(_)) => Err("`clients` needs a certificate and its key".into()),
+            _ => Err("a certificate and its key belong together: give both or none".into()),
+        }
+    }
+
+    fn tls(&self) -> Result<Option<TlsAcceptor>, files::Error> {
+        let (Some(certificate), Some(key)) = (&self.certificate, &self.key) else {
+            return Ok(None);
+        };
+        // Devices are older than browsers.
+        let versions = rustls::ALL_VERSIONS;
+        let config = web::server(certificate, key, self.clients.as_deref(), versions)?;
+        Ok(Some(TlsAcceptor::from(Arc::new(config))))
+    }
+}
+
+/// What came, for whoever looks.
+#[derive(Debug, Default, Serialize)]
+struct Counts {
+    connections: AtomicU64,
+    events: AtomicU64,
+    set_aside: AtomicU64,
+    too_long: AtomicU64,
+}
+
+/// Takes syslog for the cluster.
+pub struct Syslog {
+    /// Where records are judged.
+    pub gateway: Arc<Gateway>,
+    /// Where to listen.
+    pub listeners: Vec<Settings>,
+}
+
+impl Syslog {
+    /// Listens for as long as the node runs.
+    pub fn service(self) -> Service {
+        let (all, counts) = (Arc::new(self), Arc::<Counts>::default());
+        let shown = Arc::clone(&counts);
+        let service = Service::new("syslog", move |_| {
+            let (all, counts) = (Arc::clone(&all), Arc::clone(&counts));
+            Box::pin(async move {
+                let mut tasks = JoinSet::new();
+                for settings in all.listeners.clone() {
+                    let (queue, records) = mpsc::channel(WAITING);
+                    let listener = Arc::new(Listener {
+                        source: format!("syslog:{}", settings.listen),
+                        settings,
+                        gateway: Arc::clone(&all.gateway),
+                        counts: Arc::clone(&counts),
+                        queue,
+                    });
+                    tasks.spawn(Arc::clone(&listener).listen());
+                    tasks.spawn(listener.analyze(records));
+                }
+                // The tasks end only by panicking. The supervisor then restarts all listeners.
+                match tasks.join_next().await {
+                    Some(ended) => Ok(ended?),
+                    None => std::future::pending().await,
+                }
+            })
+        });
+        service.showing(state(move || Arc::clone(&shown)))
+    }
+}
+
+/// One listening address.
+struct Listener {
+    /// Its name in metrics and warnings.
+    source: String,
+    settings: Settings,
+    gateway: Arc<Gateway>,
+    counts: Arc<Counts>,
+    queue: mpsc::Sender<Vec<u8>>,
+}
+
+impl Listener {
+    /// Analyzes the queued records in the order of their arrival.
+    async fn analyze(self: Arc<Self>, mut queue: mpsc::Receiver<Vec<u8>>) {
+        let (source, timezone) = (&*self.source, &self.settings.timezone);
+        let mut position = Position::new("syslog");
+        while let Some(mut batch) = queue.recv().await {
+            while batch.len() < BATCH_BYTES
+                && let Ok(more) = queue.try_recv()
+            {
+                batch.extend(more);
+            }
+            let request =
+                Request { source, records: &batch, timezone, durability: Durability::Local };
+            let outcome = loop {
+                match self.gateway.append(request, &position, &mut |_, _| ()).await {
+                    Ok(outcome) => break outcome,
+                    Err(error) => tracing::warn!(source, %error, "ingest is delayed"),
+                }
+                sleep(AGAIN).await;
+            };
+            self.counts.events.fetch_add(outcome.counts.events, Relaxed);
+            self.counts.set_aside.fetch_add(outcome.counts.quarantined, Relaxed);
+            position = outcome.end;
+        }
+    }
+
+    fn report(&self, error: &str) {
+        self.gateway.stats().record_error(&self.source, error);
+    }
+
+    async fn listen(self: Arc<Self>) {
+        let (mut door, tls) = loop {
+            let door = Door::bind(&self.settings.listen).await.map_err(|error| error.to_string());
+            let tls = self.settings.tls().map_err(|error| error.to_string());
+            match door.and_then(|door| Ok((door, tls?))) {
+                Ok(ready) => break ready,
+                Err(error) => self.report(&format!("cannot listen: {error}")),
+            }
+            sleep(AGAIN).await;
+        };
+        self.gateway.stats().clear_error(&self.source);
+        tracing::info!(target: "logs", "syslog at {}", self.settings.listen);
+        let (room, mut open) = (Arc::new(Semaphore::new(CONNECTIONS)), JoinSet::new());
+        loop {
+            while open.try_join_next().is_some() {}
+            if room.available_permits() == 0 {
+                self.report(&format!("further senders wait: {CONNECTIONS} are connected"));
+            }
+            // It is never closed.
+            let Ok(permit) = Arc::clone(&room).acquire_owned().await else { return };
+            let stream = match door.accept().await {
+                Ok(stream) => stream,
+                Err(error) => {
+                    self.report(&format!("cannot accept a connection: {error}"));
+                    sleep(AGAIN).await;
+                    continue;
+                }
+            };
+            self.counts.connections.fetch_add(1, Relaxed);
+            let (listener, tls) = (Arc::clone(&self), tls.clone());
+            open.spawn(async move {
+                listener.serve(stream, tls).await;
+                drop(permit);
+            });
+        }
+    }
+
+    async fn serve(&self, stream: BoxStream, tls: Option<TlsAcceptor>) {
+        let Some(tls) = tls else { return self.read(stream).await };
+        match timeout(HANDSHAKE_TIME, tls.accept(stream)).await {
+            Ok(Ok(stream)) => self.read(stream).await,
+            // A load balancer's health check connects and sends nothing.
+            Ok(Err(error)) if error.kind() != ErrorKind::InvalidData => {}
+            Ok(Err(error)) => self.report(&format!("a TLS handshake failed: {error}")),
+            Err(_) => {}
+        }
+    }
+
+    /// Queues the messages of a connection until it ends.
+    async fn read(&self, mut stream: impl AsyncRead + Unpin) {
+        let (mut framing, mut chunk) = (Framing::default(), vec![0; CHUNK_BYTES]);
+        let (stats, source) = (self.gateway.stats(), &self.source);
+        loop {
+            // A reset ends the stream like a close; what was received is still analyzed.
+            let read = stream.read(&mut chunk).await.unwrap_or(0);
+            let records = match read {
+                0 => framing.end().unwrap_or_else(|| {
+                    stats.reject(source, Reason::Truncated, 1, "shorter than its declared length");
+                    Vec::new()
+                }),
+                _ => framing.push(&chunk[..read]),
+            };
+            let too_long = framing.too_long();
+            self.counts.too_long.fetch_add(too_long, Relaxed);
+            stats.reject(source, Reason::Oversized, too_long, "a syslog message exceeds 64 KiB");
+            if !records.is_empty() && self.queue.send(records).await.is_err() || read == 0 {
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! Collects the losses, warnings and metrics of a node's subsystems for `cluster status` and
+//! `/metrics`.
+
+pub mod control_log;
+mod metrics;
+
+use actors::losses::{Loss, Losses};
+use cluster::replication::Replication;
+pub use metrics::{Family, Metrics};
+use std::sync::{Arc, Mutex, Weak};
+use store::Store;
+use threat::lock;
+
+/// A subsystem with its own warnings or metrics. Its methods must not wait for I/O.
+pub trait Reporter: Send + Sync {
+    /// Copies totals that a lower layer counts into `losses`. Runs before each report, and once a
+    /// minute.
+    fn poll(&self, _losses: &Losses) {}
+
+    /// Returns the current problems, each with what to do about it.
+    fn warnings(&self) -> Vec<String> {
+        Vec::new()
+    }
+
+    /// Writes the subsystem's metric families.
+    fn metrics(&self, _out: &mut Metrics) {}
+}
+
+/// The loss counters and the reporters of one node.
+#[derive(Default)]
+pub struct Monitor {
+    losses: Losses,
+    reporters: Mutex<Vec<Arc<dyn Reporter>>>,
+}
+
+impl Monitor {
+    /// Returns the node's loss counters.
+    pub const fn losses(&self) -> &Losses {
+        &self.losses
+    }
+
+    /// Adds a subsystem for the life of the node. Call it once, not on each restart of an actor.
+    pub fn register(&self, reporter: Arc<dyn Reporter>) {
+        lock(&self.reporters).push(reporter);
+    }
+
+    /// Adds a subsystem without keeping it alive. Use this for one that holds files or refers to
+    /// the monitor, which would otherwise never be closed.
+    pub fn register_weak<T: Reporter + 'static>(&self, reporter: &Arc<T>) {
+        self.register(Arc::new(Arc::downgrade(reporter)));
+    }
+
+    /// Brings the loss counters up to date and returns the reporters.
+    pub fn poll(&self) -> Vec<Arc<dyn Reporter>> {
+        let reporters = lock(&self.reporters).clone();
+        reporters.iter().for_each(|reporter| reporter.poll(&self.losses));
+        reporters
+    }
+
+    /// Returns the subsystems' current problems, then the recent losses.
+    pub fn warnings(&self) -> Vec<String> {
+        let reporters = self.poll();
+        let current = reporters.iter().flat_map(|reporter| reporter.warnings());
+        current.chain(self.losses.warnings()).collect()
+    }
+
+    /// Writes the loss counters and the subsystems' metrics.
+    pub fn metrics(&self, out: &mut Metrics) {
+        let reporters = self.poll();
+        // Every series exists from the start: `increase` misses the first value of a new one.
+        let series = |kind: &Loss| ([("kind", kind.name())], self.losses.total(*kind) as f64);
+        let help = "Data that was discarded and limits that were reached, by kind.";
+        out.add(("losses_total", "counter", help), Loss::ALL.iter().map(series));
+        reporters.iter().for_each(|reporter| reporter.metrics(out));
+    }
+}
+
+impl<T: Reporter> Reporter for Weak<T> {
+    fn poll(&self, losses: &Losses) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.poll(losses);
+        }
+    }
+
+    fn warnings(&self) -> Vec<String> {
+        self.upgrade().map(|reporter| reporter.warnings()).unwrap_or_default()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        if let Some(reporter) = self.upgrade() {
+            reporter.metrics(out);
+        }
+    }
+}
+
+impl Reporter for Store {
+    fn poll(&self, losses: &Losses) {
+        losses.raise_to(Loss::FindingEvidenceEvicted, self.evicted());
+    }
+}
+
+impl Reporter for Replication {
+    fn poll(&self, losses: &Losses) {
+        losses.raise_to(Loss::FindingStoreFull, self.status().turned_away);
+        losses.raise_to(Loss::FindingStoreCrowded, self.merged());
+        losses.raise_to(Loss::FindingReplicaInvalid, self.invalid_records());
+    }
+}
+
+impl Reporter for cluster::member::View {
+    fn poll(&self, losses: &Losses) {
+        losses.raise_to(Loss::AuditEntryNotCommitted, self.failed_audit_entries());
+        losses.raise_to(Loss::PeerConnectionDropped, self.dropped_connections());
+        losses.record(Loss::CommandOverLimit, self.take_commands_over_limit());
+    }
+}

@@ -1,0 +1,93 @@
+//! CEF, the Common Event Format of ArcSight, which most SIEMs read.
+
+use super::change::Change;
+use super::parties::{Parties, activity, joined, of_ten};
+use pipeline::findings::view::status;
+use std::net::IpAddr;
+use text::visible;
+
+/// The line of a finding.
+pub fn line(change: &Change) -> String {
+    let record = &change.record;
+    let (class, severity) = (record.class, of_ten(record.gravity()));
+    let mut line = format!(
+        "CEF:0|Watchfire|Watchfire|{}|{}|{}|{severity}|",
+        host::VERSION,
+        head(class.name()),
+        head(class.title()),
+    );
+    let fields: Vec<String> = fields(change)
+        .into_iter()
+        .filter(|(_, value)| !value.is_empty())
+        .map(|(key, value)| format!("{key}={}", escaped(&value)))
+        .collect();
+    line += &fields.join(" ");
+    line
+}
+
+fn fields(change: &Change) -> Vec<(&'static str, String)> {
+    let record = &change.record;
+    let parties = Parties::of(record);
+    let last = record.last_seen.millis().to_string();
+    let mut all = vec![
+        ("externalId", record.id.to_string()),
+        ("rt", last.clone()),
+        ("start", record.first_seen.millis().to_string()),
+        ("end", last),
+        ("cnt", record.verdicts().to_string()),
+        ("cat", record.class.name().into()),
+        ("act", activity(change.activity).into()),
+        ("shost", parties.source_host.unwrap_or_default()),
+        ("suser", parties.user.unwrap_or_default()),
+        ("dhost", parties.target_host.unwrap_or_default()),
+        ("dpt", parties.port.map(|port| port.to_string()).unwrap_or_default()),
+    ];
+    // The fields for addresses are of version 4.
+    let mut address = |ip: Option<IpAddr>, v4, v6, (label, name): (&'static str, &str)| match ip {
+        Some(IpAddr::V4(ip)) => all.push((v4, ip.to_string())),
+        Some(IpAddr::V6(ip)) => all.extend([(v6, ip.to_string()), (label, name.into())]),
+        None => {}
+    };
+    address(parties.source_ip, "src", "c6a2", ("c6a2Label", "Source IPv6 Address"));
+    address(parties.target_ip, "dst", "c6a3", ("c6a3Label", "Destination IPv6 Address"));
+    let named = [
+        ("cs1", "cs1Label", "ATT&CK", record.technique.as_ref().map(ToString::to_string)),
+        ("cs2", "cs2Label", "Rules", Some(joined(&record.rules))),
+        ("cs3", "cs3Label", "Targets", Some(joined(&record.targets))),
+        ("cs4", "cs4Label", "Status", Some(status(record.status()).into())),
+    ];
+    for (key, label, name, value) in named {
+        if let Some(value) = value.filter(|value| !value.is_empty()) {
+            all.extend([(key, value), (label, name.into())]);
+        }
+    }
+    all
+}
+
+/// A field of the head, which is on one line and ends with `|`.
+fn head(text: &str) -> String {
+    text.replace('\\', "\\\\").replace('|', "\\|").replace(['\r', '\n'], " ")
+}
+
+/// A value behind the head. A space may be in it: the next key is told by its `=`.
+fn escaped(text: &str) -> String {
+    let text = text.replace('\\', "\\\\").replace('=', "\\=");
+    visible(&text.replace('\n', "\\n").replace('\r', "\\r"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{golden, hostile, record};
+    use threat::Severity;
+
+    #[test]
+    fn lines_are_as_the_format_has_them() {
+        let ordinary = Change::since(None, record("10.0.0.5", Severity::High));
+        let six = Change::since(None, record("2001:db8::7", Severity::Low));
+        let hostile = Change::since(None, hostile());
+        let lines = [line(&ordinary), line(&six), line(&hostile)];
+        assert!(lines.iter().all(|line| !line.contains(['\r', '\n'])));
+        golden("cef.txt", &(lines.join("\n") + "\n"));
+    }
+}

@@ -1,0 +1,67 @@
+//! LEEF 2.0, the Log Event Extended Format of QRadar.
+
+use super::change::Change;
+use super::parties::{Parties, activity, joined, of_ten};
+use pipeline::findings::view::status;
+use text::visible;
+
+/// What may set fields apart. The last one is in no value that is visible; relays that make it
+/// visible, too, would join all fields.
+const DELIMITERS: [char; 4] = ['^', '~', '`', '\t'];
+
+/// The line of a finding. The format has no escapes, so its fields are set apart by what is in none
+/// of them.
+pub fn line(change: &Change) -> String {
+    let record = &change.record;
+    let parties = Parties::of(record);
+    let text = |value: Option<String>| value.unwrap_or_default();
+    let address = |ip: Option<std::net::IpAddr>| ip.map(|ip| ip.to_string()).unwrap_or_default();
+    let fields = [
+        ("cat", record.class.name().to_owned()),
+        ("devTime", record.last_seen.millis().to_string()),
+        ("sev", of_ten(record.gravity()).to_string()),
+        ("src", address(parties.source_ip)),
+        ("dst", address(parties.target_ip)),
+        ("dstPort", parties.port.map(|port| port.to_string()).unwrap_or_default()),
+        ("usrName", text(parties.user)),
+        ("identHostName", text(parties.source_host)),
+        ("policy", joined(&record.rules)),
+        ("resource", joined(&record.targets)),
+        ("findingId", record.id.to_string()),
+        ("action", activity(change.activity).into()),
+        ("status", status(record.status()).into()),
+        ("technique", record.technique.as_ref().map(ToString::to_string).unwrap_or_default()),
+        ("count", record.verdicts().to_string()),
+    ];
+    let fields = fields.into_iter().filter(|(_, value)| !value.is_empty());
+    let fields: Vec<String> =
+        fields.map(|(key, value)| format!("{key}={}", visible(&value))).collect();
+    let is_free = |delimiter: &char| !fields.iter().any(|field| field.contains(*delimiter));
+    let delimiter = DELIMITERS.into_iter().find(is_free).unwrap_or('\t');
+    let (version, id, code) = (host::VERSION, record.class.name(), u32::from(delimiter));
+    let fields = fields.join(&delimiter.to_string());
+    format!("LEEF:2.0|Watchfire|Watchfire|{version}|{id}|x{code:02X}|{fields}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::{golden, hostile, record};
+    use threat::Severity;
+
+    #[test]
+    fn lines_are_as_the_format_has_them() {
+        let ordinary = line(&Change::since(None, record("10.0.0.5", Severity::High)));
+        let hostile = line(&Change::since(None, hostile()));
+        assert!(!hostile.contains(['\r', '\n']));
+        // No text of a log is a field of its own.
+        assert!(
+            hostile.contains("|x7E|")
+                && hostile.split('~').skip(1).all(|field| {
+                    let key = field.split('=').next().unwrap_or_default();
+                    key.chars().all(|c| c.is_ascii_alphabetic())
+                })
+        );
+        golden("leef.txt", &format!("{ordinary}\n{hostile}\n"));
+    }
+}

@@ -1,0 +1,60 @@
+//! Delivery metrics and warnings of the notification channels.
+
+use super::keeping::Sinks;
+use super::message::{Outcome, Status};
+use monitor::{Metrics, Reporter};
+use threat::lock;
+
+const OUTCOMES: [(Outcome, &str); 3] =
+    [(Outcome::Sent, "sent"), (Outcome::Failed, "failed"), (Outcome::Refused, "refused")];
+
+impl Sinks {
+    /// Counts one delivery attempt.
+    pub(super) fn count(&self, channel: &str, outcome: Outcome) {
+        let mut deliveries = lock(&self.deliveries);
+        *deliveries.entry(channel.to_owned()).or_default().entry(outcome).or_default() += 1;
+    }
+
+    /// Returns every channel with its status, which is empty unless this node sends to it.
+    fn channels(&self) -> Vec<(String, Status)> {
+        let status = |name: String| {
+            let status = lock(&self.statuses).get(&name).cloned();
+            let status = status.filter(|_| self.sends_to(&name)).unwrap_or_default();
+            (name, status)
+        };
+        self.named().into_keys().map(status).collect()
+    }
+}
+
+impl Reporter for Sinks {
+    fn warnings(&self) -> Vec<String> {
+        let warning = |(name, status): (String, Status)| {
+            let (problem, pending) = (status.problem?, status.waiting);
+            Some(format!(
+                "notification channel {name} is failing, with {pending} pending: {problem}; \
+                 repair it, then run `watchfire notify test {name}`"
+            ))
+        };
+        self.channels().into_iter().filter_map(warning).collect()
+    }
+
+    fn metrics(&self, out: &mut Metrics) {
+        let (channels, deliveries) = (self.channels(), lock(&self.deliveries).clone());
+        let attempts = channels.iter().flat_map(|(name, _)| {
+            OUTCOMES.map(|(outcome, label)| {
+                let count = deliveries.get(name).and_then(|counts| counts.get(&outcome));
+                ([("channel", name.as_str()), ("outcome", label)], *count.unwrap_or(&0) as f64)
+            })
+        });
+        let help = "Delivery attempts: sent, failed and retried, or refused and dropped.";
+        out.add(("notifications_total", "counter", help), attempts);
+        let gauge = |value: fn(&Status) -> f64| {
+            channels.iter().map(move |(name, status)| ([("channel", name.as_str())], value(status)))
+        };
+        let help = "Notifications that wait for delivery by this node, at least.";
+        out.add(("notifications_pending", "gauge", help), gauge(|status| status.waiting as f64));
+        let help = "Whether this node cannot deliver to a notification channel.";
+        let failing = gauge(|status| f64::from(u8::from(status.problem.is_some())));
+        out.add(("notification_channel_failing", "gauge", help), failing);
+    }
+}

@@ -1,0 +1,108 @@
+//! Makes a service's error text safe to show: one short line without the channel's secrets.
+
+use super::sending::{Judged, Piece};
+use super::targets::Target;
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use std::cmp::Reverse;
+use text::{cut, visible};
+
+/// Characters of an error text that are shown: enough for the JSON error of any known service.
+const MAX_CHARS: usize = 400;
+
+/// The fields of a channel's configuration that hold a credential.
+const SECRET_FIELDS: [&str; 4] = ["secret", "token", "key", "password"];
+
+/// A shorter secret matches ordinary words, so that redacting it would reveal it.
+const MIN_SECRET_BYTES: usize = 4;
+
+/// The same for a part of a secret. Services echo parts, or escape the punctuation between them.
+const MIN_PART_BYTES: usize = 8;
+
+/// The strings that must not appear in the error text of one channel.
+pub struct Redactor(Vec<String>);
+
+impl Redactor {
+    /// Collects the secrets in a channel's configuration.
+    pub fn new(target: &Target) -> Self {
+        let config = serde_json::to_value(target).unwrap_or_default();
+        let mut redactor = Self(Vec::new());
+        for secret in SECRET_FIELDS.iter().filter_map(|field| config[field].as_str()) {
+            redactor.add(secret);
+            redactor.add(&STANDARD.encode(secret));
+            // Elasticsearch takes NAME:PASSWORD.
+            redactor.add(secret.split_once(':').map_or("", |(_, password)| password));
+        }
+        // Of a URL, only the host is public.
+        let url = config["url"].as_str().and_then(|url| url.split_once("://"));
+        let url = url.map_or("", |(_, rest)| rest);
+        let (authority, path) = url.split_at(url.find(['/', '?']).unwrap_or(url.len()));
+        redactor.add(path);
+        redactor.add(authority.rsplit_once('@').map_or("", |(account, _)| account));
+        redactor
+    }
+
+    /// Adds the credential of a request, as it is encoded there.
+    pub fn add_request(&mut self, piece: &Piece) {
+        let Piece::Http(request) = piece else { return };
+        for (_, value) in request.headers.iter().filter(|(name, _)| *name == "authorization") {
+            self.add(value.split_once(' ').map_or(value.as_str(), |(_, credential)| credential));
+        }
+    }
+
+    fn add(&mut self, secret: &str) {
+        let parts = secret.split(|c: char| !c.is_alphanumeric() && c != '-' && c != '_');
+        let parts = parts.filter(|part| part.len() >= MIN_PART_BYTES);
+        let whole = (secret.len() >= MIN_SECRET_BYTES).then_some(secret);
+        self.0.extend(parts.chain(whole).map(str::to_owned));
+        self.0.sort_by_key(|secret| Reverse(secret.len()));
+    }
+
+    fn clean(&self, text: String) -> String {
+        // Before cutting, which could leave the beginning of a secret.
+        let text = self.0.iter().fold(text, |text, secret| text.replace(secret, "[redacted]"));
+        let words = text.split(|c: char| c.is_whitespace() || c.is_control());
+        let line = words.filter(|word| !word.is_empty()).collect::<Vec<_>>().join(" ");
+        cut(&visible(&line), MAX_CHARS)
+    }
+
+    /// Cleans every error text of an outcome.
+    pub fn apply(&self, outcome: Judged) -> Judged {
+        match outcome {
+            Judged::Taken | Judged::Gone => outcome,
+            Judged::Partly(some) => {
+                Judged::Partly(some.into_iter().map(|(at, why)| (at, self.clean(why))).collect())
+            }
+            Judged::Refused(why) => Judged::Refused(self.clean(why)),
+            Judged::Again(why, after) => Judged::Again(self.clean(why), after),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn clean(target: Value, text: &str) -> String {
+        Redactor::new(&serde_json::from_value(target).unwrap()).clean(text.into())
+    }
+
+    #[test]
+    fn echoed_secrets_are_redacted() {
+        let teams =
+            json!({ "kind": "teams", "url": "https://a.example/run?sig=Zm9vYmFy%2Fc2VjcmV0" });
+        let text = clean(teams, "a.example: bad sig Zm9vYmFy");
+        assert_eq!(text, "a.example: bad sig [redacted]");
+        let url = "https://a.example";
+        let elastic = json!({ "kind": "elastic", "url": url, "index": "i", "key": "ann:pass" });
+        assert_eq!(clean(elastic, "ann used pass"), "ann used [redacted]");
+    }
+
+    #[test]
+    fn error_text_is_one_short_line() {
+        let text = format!("a\r\n\u{1b}[2J{}", "b".repeat(10_000));
+        let text = clean(json!({ "kind": "file" }), &text);
+        assert!(text.starts_with("a [2Jbbb") && text.chars().count() == MAX_CHARS, "{text}");
+    }
+}

@@ -1,0 +1,142 @@
+//! A webhook, signed as Standard Webhooks 1.0 has it: each change of a finding is one request.
+
+use super::change::Change;
+use super::config::Secret;
+use super::sending::{Answer, Around, Feeds, Http, Step, once};
+use base64::Engine as _;
+use base64::engine::general_purpose::STANDARD;
+use host::address::{Allowed, place};
+use pipeline::findings::Activity;
+use pipeline::findings::view::ThreatView;
+use ring::hmac;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use text::time;
+use utoipa::ToSchema;
+
+/// What secrets begin with.
+const MARK: &str = "whsec_";
+
+/// Bytes of a key.
+const KEY: std::ops::RangeInclusive<usize> = 24..=64;
+
+/// A program's own address.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
+#[serde(deny_unknown_fields)]
+pub struct Webhook {
+    /// Its address.
+    #[schema(value_type = String, example = "https://soar.example.com/findings")]
+    url: Secret,
+    /// What requests are signed with: `whsec_` and 24 to 64 bytes as Base64.
+    #[schema(value_type = String)]
+    secret: Secret,
+}
+
+/// A secret for a webhook, of random bytes.
+pub fn secret(random: &[u8; 32]) -> String {
+    format!("{MARK}{}", STANDARD.encode(random))
+}
+
+/// The signature of a request.
+fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
+    let mut signed = format!("{id}.{at}.").into_bytes();
+    signed.extend(body);
+    let key = hmac::Key::new(hmac::HMAC_SHA256, key);
+    format!("v1,{}", STANDARD.encode(hmac::sign(&key, &signed)))
+}
+
+impl Webhook {
+    /// One at an address.
+    pub const fn new(url: Secret, secret: Secret) -> Self {
+        Self { url, secret }
+    }
+
+    fn key(&self) -> Option<Vec<u8>> {
+        let bytes = STANDARD.decode(self.secret.show().strip_prefix(MARK)?).ok()?;
+        KEY.contains(&bytes.len()).then_some(bytes)
+    }
+
+    /// Refuses what cannot be.
+    ///
+    /// # Errors
+    /// What is wrong.
+    pub fn check(&self, allowed: Allowed) -> Result<(), String> {
+        allowed.check_url(self.url.show())?;
+        let wrong = "secret: `whsec_` and 24 to 64 random bytes as Base64";
+        self.key().map(drop).ok_or_else(|| wrong.to_owned())
+    }
+
+    /// Where it is.
+    pub fn place(&self) -> String {
+        place(self.url.show())
+    }
+}
+
+impl Feeds for Webhook {
+    fn step(&self, changes: &[Change], around: Around<'_>, answers: &[Answer]) -> Step {
+        let Some(change) = changes.first() else {
+            return Step::Over(super::sending::Judged::Taken);
+        };
+        once(answers, || {
+            let kind = match change.activity {
+                Activity::Create => "finding.created",
+                Activity::Update => "finding.updated",
+                Activity::Close => "finding.closed",
+            };
+            let data = ThreatView::from(&change.record);
+            let body = json!({ "type": kind, "timestamp": time(around.now), "data": data });
+            let (id, at) = (change.id(), around.now.secs());
+            let request = Http::json(self.url.show(), &body);
+            let signature = sign(&self.key().unwrap_or_default(), &id, at, &request.body);
+            request
+                .with("webhook-id", id)
+                .with("webhook-timestamp", at.to_string())
+                .with("webhook-signature", signature)
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::sending::Piece;
+    use crate::tests::{around, record};
+    use threat::Severity;
+
+    #[test]
+    fn a_request_is_signed_over_its_id_time_and_body() {
+        let secret = "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw";
+        let hook = Webhook::new(
+            Secret::new("https://soar.example.com/a".into()),
+            Secret::new(secret.into()),
+        );
+        hook.check(Allowed::default()).unwrap();
+        let change = Change::since(None, record("10.0.0.5", Severity::High));
+        let Step::Send(Piece::Http(sent)) = hook.step(std::slice::from_ref(&change), around(), &[])
+        else {
+            panic!("nothing is sent")
+        };
+        let header = |name: &str| &sent.headers.iter().find(|(n, _)| *n == name).unwrap().1;
+        assert_eq!(header("webhook-id"), &change.id());
+        let at = header("webhook-timestamp").parse().unwrap();
+        let signed = sign(&hook.key().unwrap(), &change.id(), at, &sent.body);
+        assert_eq!(header("webhook-signature"), &signed);
+        let body: serde_json::Value = serde_json::from_slice(&sent.body).unwrap();
+        assert_eq!(
+            (&body["type"], &body["data"]["severity"]),
+            (&json!("finding.created"), &json!("high"))
+        );
+    }
+
+    #[test]
+    fn signatures_are_those_of_the_standard() {
+        // The example of its own libraries.
+        let hook = Webhook::new(
+            Secret::default(),
+            Secret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw".into()),
+        );
+        let (id, body) = ("msg_p5jXN8AQM9LWM0D4loKWxJek", br#"{"test": 2432232314}"#);
+        let signed = sign(&hook.key().unwrap(), id, 1_614_265_330, body);
+        assert_eq!(signed, "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=");
+    }
+}

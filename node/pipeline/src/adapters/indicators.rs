@@ -1,0 +1,334 @@
+//! Lists of indicators on this host: files as others publish them, and those that are kept in a
+//! state folder for later runs.
+//!
+//! A kept list is text: a line about the list, then an indicator a line, as JSON.
+
+use host::{Clock as _, Place, SystemClock, walk};
+use indicators::{Account, Builder, Indicator, LeftOut};
+use serde::{Deserialize, Serialize};
+use std::fs::{self, File};
+use std::io::{self, BufWriter, Read as _, Write as _};
+use std::path::{Path, PathBuf};
+use text::visible;
+use threat::Timestamp;
+use unpacking::{Source, Unpacked};
+
+/// The folder of lists in a state folder.
+const FOLDER: &str = "indicators";
+
+/// What the names of kept lists end with.
+const ENDING: &str = "jsonl";
+
+/// The format of kept lists.
+const VERSION: u8 = 1;
+
+/// Bytes of a list that are read: some ten million indicators.
+const MOST_BYTES: u64 = 1 << 30;
+
+/// Zero bytes tolerated in a list. They are skipped, so [`MOST_BYTES`] does not bound them.
+const MAX_ZEROS: u64 = 1 << 20;
+
+/// The reason under which unreadable members of an archive and similar damage are reported.
+const DAMAGED: &str = "damaged or unreadable parts of the file";
+
+/// Bytes of a list's name.
+const NAME_BYTES: usize = 64;
+
+/// Why a list cannot be read or kept.
+#[derive(Debug, thiserror::Error)]
+pub enum Error {
+    /// The host says no.
+    #[error("{path}: {source}")]
+    Io {
+        /// Where.
+        path: PathBuf,
+        /// What it said.
+        source: io::Error,
+    },
+    /// Not a file that could be read.
+    #[error("{0}: {1}")]
+    Read(String, unpacking::Error),
+    /// The list would match nothing.
+    #[error("{0}: no usable indicator{1}; nothing was changed")]
+    Empty(PathBuf, String),
+    /// There is nothing at all.
+    #[error("{0}: no file with indicators")]
+    Nothing(PathBuf),
+    /// Longer than any list.
+    #[error("{0}: more than {MOST_BYTES} bytes; split the list")]
+    TooLong(String),
+    /// It holds no indicators.
+    #[error("{path}: {source}")]
+    None {
+        /// The file.
+        path: String,
+        /// Why.
+        source: indicators::Error,
+    },
+    /// Not a name for a file.
+    #[error("{0:?} is no name for a list: use up to {NAME_BYTES} letters, digits, '-', '_', '.'")]
+    Name(String),
+    /// There is one already.
+    #[error("there is a list {0} already; `watchfire indicators update {0}` reads it again")]
+    Exists(String),
+    /// There is none.
+    #[error("there is no list {0}{1}")]
+    Unknown(String, String),
+    /// Written by another version, or by hand.
+    #[error("{0}: not a list of this version; add it again with `watchfire indicators`")]
+    Format(PathBuf),
+}
+
+/// What is known of a kept list.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Listed {
+    /// Its name.
+    pub name: String,
+    /// Where it was read from.
+    pub source: PathBuf,
+    /// When.
+    pub updated: Timestamp,
+    /// What it held.
+    #[serde(flatten)]
+    pub account: Account,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Head {
+    version: u8,
+    #[serde(flatten)]
+    list: Listed,
+}
+
+/// Gives the indicators of a file, or of all files in a folder, to `take`; packed ones, too.
+///
+/// # Errors
+/// Any [`Error`].
+pub fn read(path: &Path, take: &mut dyn FnMut(Indicator)) -> Result<Account, Error> {
+    let mut all = Account::default();
+    let found = walk(&[path.to_owned()]);
+    if let Some(problem) = found.problems.first() {
+        let source = io::Error::other(problem.why.clone());
+        return Err(Error::Io { path: path.to_owned(), source });
+    }
+    if found.inputs.is_empty() {
+        return Err(Error::Nothing(path.to_owned()));
+    }
+    for input in found.inputs {
+        let (name, (bytes, problems)) = (input.place.to_string(), bytes(&input.place)?);
+        for first in problems {
+            all.left_out.entry(DAMAGED.into()).or_insert(LeftOut { count: 0, first }).count += 1;
+        }
+        let read = indicators::read(&bytes, take);
+        all.add(read.map_err(|source| Error::None { path: name, source })?);
+    }
+    Ok(all)
+}
+
+/// Returns the text of a file, and a description of each part that was skipped.
+fn bytes(place: &Place) -> Result<(Vec<u8>, Vec<String>), Error> {
+    let name = place.to_string();
+    let source: Box<dyn io::Read + Send> = match place {
+        Place::Stdin => Box::new(io::stdin()),
+        Place::File(path) => Box::new(File::open(path).map_err(io_error(path))?),
+    };
+    let text = Unpacked::with_max_zeros(Source::Stream(source), MAX_ZEROS);
+    let mut text = text.map_err(|error| Error::Read(name.clone(), error))?;
+    let mut bytes = Vec::new();
+    let read = (&mut text).take(MOST_BYTES + 1).read_to_end(&mut bytes);
+    read.map_err(io_error(Path::new(&name)))?;
+    if bytes.len() as u64 > MOST_BYTES {
+        return Err(Error::TooLong(name));
+    }
+    Ok((bytes, text.problems()))
+}
+
+/// Whether a list may have this name.
+pub fn is_name(name: &str) -> bool {
+    let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
+    let fits = (1..=NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
+    fits && !name.starts_with('.')
+}
+
+/// The lists of a state folder.
+#[derive(Clone, Debug)]
+pub struct Lists(PathBuf);
+
+impl Lists {
+    /// Those of this state folder.
+    pub fn of(state: &Path) -> Self {
+        Self(state.join(FOLDER))
+    }
+
+    fn path(&self, name: &str) -> Result<PathBuf, Error> {
+        if !is_name(name) {
+            return Err(Error::Name(name.to_owned()));
+        }
+        Ok(self.0.join(format!("{name}.{ENDING}")))
+    }
+
+    /// All of them, by name.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub fn all(&self) -> Result<Vec<Listed>, Error> {
+        let entries = match fs::read_dir(&self.0) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
+            entries => entries.map_err(io_error(&self.0))?,
+        };
+        let mut all = Vec::new();
+        for entry in entries {
+            let path = entry.map_err(io_error(&self.0))?.path();
+            if path.extension().is_some_and(|ending| ending == ENDING) {
+                all.push(head(&text(&path)?, &path)?.0);
+            }
+        }
+        all.sort_by(|a, b| a.name.cmp(&b.name));
+        Ok(all)
+    }
+
+    /// Keeps a list under a name that no other has.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub fn add(&self, name: &str, source: &Path) -> Result<Listed, Error> {
+        if self.path(name)?.exists() {
+            return Err(Error::Exists(name.to_owned()));
+        }
+        self.put(name, source)
+    }
+
+    /// Reads a list again, from where it was or from another place. Until that is done the former
+    /// one is there.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub fn update(&self, name: &str, source: Option<&Path>) -> Result<Listed, Error> {
+        let path = self.path(name)?;
+        if !path.exists() {
+            return Err(self.unknown(name));
+        }
+        match source {
+            Some(source) => self.put(name, source),
+            None => self.put(name, &head(&text(&path)?, &path)?.0.source),
+        }
+    }
+
+    /// Removes a list.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub fn remove(&self, name: &str) -> Result<(), Error> {
+        let path = self.path(name)?;
+        match fs::remove_file(&path) {
+            Err(error) if error.kind() == io::ErrorKind::NotFound => Err(self.unknown(name)),
+            done => done.map_err(io_error(&path)),
+        }
+    }
+
+    fn unknown(&self, name: &str) -> Error {
+        let all: Vec<String> = self.all().unwrap_or_default().into_iter().map(|l| l.name).collect();
+        let there =
+            if all.is_empty() { String::new() } else { format!("; there are {}", all.join(", ")) };
+        Error::Unknown(name.to_owned(), there)
+    }
+
+    fn put(&self, name: &str, source: &Path) -> Result<Listed, Error> {
+        let path = self.path(name)?;
+        let source = fs::canonicalize(source).map_err(io_error(source))?;
+        let mut all = Vec::new();
+        let account = read(&source, &mut |indicator| all.push(indicator))?;
+        if all.is_empty() {
+            let reason = |(why, left): (&String, &LeftOut)| {
+                format!("; left out: {} {why} ({})", left.count, visible(&left.first))
+            };
+            return Err(Error::Empty(source, account.left_out.iter().map(reason).collect()));
+        }
+        let updated = SystemClock::start().wall();
+        let list = Listed { name: name.to_owned(), source, updated, account };
+        let head = Head { version: VERSION, list };
+        fs::create_dir_all(&self.0).map_err(io_error(&self.0))?;
+        let new = path.with_extension("new");
+        let write = || {
+            let mut file = BufWriter::new(File::create(&new)?);
+            serde_json::to_writer(&mut file, &head)?;
+            for indicator in &all {
+                file.write_all(b"\n")?;
+                serde_json::to_writer(&mut file, indicator)?;
+            }
+            file.write_all(b"\n")?;
+            file.into_inner()?.sync_all()?;
+            fs::rename(&new, &path)
+        };
+        write().map_err(io_error(&path))?;
+        Ok(head.list)
+    }
+
+    /// Adds all lists to a set.
+    ///
+    /// # Errors
+    /// Any [`Error`].
+    pub fn load(&self, builder: &mut Builder) -> Result<(), Error> {
+        for list in self.all()? {
+            let path = self.path(&list.name)?;
+            let text = text(&path)?;
+            builder.list(&list.name);
+            for line in head(&text, &path)?.1.lines() {
+                let indicator = serde_json::from_str(line);
+                builder.add(indicator.map_err(|_| Error::Format(path.clone()))?);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn io_error(path: &Path) -> impl Fn(io::Error) -> Error + use<> {
+    let path = path.to_owned();
+    move |source| Error::Io { path: path.clone(), source }
+}
+
+fn text(path: &Path) -> Result<String, Error> {
+    fs::read_to_string(path).map_err(io_error(path))
+}
+
+/// What the first line tells, and the others.
+fn head<'t>(text: &'t str, path: &Path) -> Result<(Listed, &'t str), Error> {
+    let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
+    match serde_json::from_str(first) {
+        Ok(Head { version: VERSION, list }) => Ok((list, rest)),
+        _ => Err(Error::Format(path.to_owned())),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_list_is_kept_updated_and_removed() {
+        let folder = tempfile::tempdir().unwrap();
+        let (file, lists) = (folder.path().join("feed.txt"), Lists::of(folder.path()));
+        fs::write(&file, "203.0.113.9 C2\nevil.example\nnonsense\n").unwrap();
+        assert!(lists.all().unwrap().is_empty());
+        let added = lists.add("feed", &file).unwrap();
+        assert_eq!((added.account.total(), added.account.left_out.len()), (2, 1));
+        assert!(matches!(lists.add("feed", &file), Err(Error::Exists(_))));
+        assert!(matches!(lists.add("../feed", &file), Err(Error::Name(_))));
+        let len = || {
+            let mut builder = Builder::default();
+            lists.load(&mut builder).unwrap();
+            builder.build().len()
+        };
+        assert_eq!(len(), 2);
+        fs::write(&file, "203.0.113.10\n").unwrap();
+        lists.update("feed", None).unwrap();
+        assert_eq!(len(), 1);
+        // A file that holds none changes nothing.
+        fs::write(&file, "nonsense\n").unwrap();
+        assert!(matches!(lists.update("feed", None), Err(Error::None { .. })));
+        assert_eq!(len(), 1);
+        assert!(lists.remove("fed").unwrap_err().to_string().contains("there are feed"));
+        lists.remove("feed").unwrap();
+        assert_eq!(len(), 0);
+    }
+}

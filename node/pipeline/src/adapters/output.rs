@@ -1,0 +1,183 @@
+//! The findings file: appended to, and cut back after a kill to what was acknowledged. It may be
+//! rotated at any time, by renaming it or by emptying it after a copy was made.
+
+use host::siblings::id;
+use std::fs::{self, File, OpenOptions};
+use std::io::{self, Seek, SeekFrom, Write};
+use std::os::unix::fs::FileExt;
+use std::path::{Path, PathBuf, absolute};
+
+/// The name of the checkpoint that holds up to where the file at `path` was acknowledged, however
+/// the path is written.
+pub fn checkpoint_name(path: &Path) -> String {
+    let full = absolute(path).unwrap_or_else(|_| path.to_owned());
+    format!("output/{}", full.display())
+}
+
+/// A file that findings are appended to, or standard output.
+#[derive(Debug)]
+pub struct Output {
+    name: String,
+    path: PathBuf,
+    file: Option<File>,
+    length: u64,
+}
+
+impl Output {
+    /// Writes to standard output.
+    pub fn stdout() -> Self {
+        Self { name: "-".into(), path: PathBuf::new(), file: None, length: 0 }
+    }
+
+    /// A fresh file at `path`; what was there is replaced.
+    ///
+    /// # Errors
+    /// When it cannot be created.
+    pub fn create(path: &Path) -> io::Result<Self> {
+        let file = File::create(path)?;
+        Ok(Self::to(path, file, 0))
+    }
+
+    /// Goes on with the file at `path`. A checkpoint says how much of it was acknowledged: what was
+    /// written after that is cut off, since it will be told again. When no line ends there, it is
+    /// another file, begun later, and stays whole; so does one of which nothing is known.
+    ///
+    /// # Errors
+    /// When it cannot be opened or cut.
+    pub fn resume(path: &Path, checkpoint: Option<Vec<u8>>) -> io::Result<Self> {
+        let length = checkpoint.and_then(|bytes| Some(u64::from_le_bytes(bytes.try_into().ok()?)));
+        let Some(length) = length else {
+            let file = OpenOptions::new().create(true).append(true).open(path)?;
+            let length = file.metadata()?.len();
+            return Ok(Self::to(path, file, length));
+        };
+        let mut file =
+            OpenOptions::new().create(true).write(true).read(true).truncate(false).open(path)?;
+        let whole = file.metadata()?.len();
+        let mut before = [b'\n'];
+        if 0 < length && length < whole {
+            file.read_exact_at(&mut before, length - 1)?;
+        }
+        let length = if before == *b"\n" { length.min(whole) } else { whole };
+        file.set_len(length)?;
+        file.seek(SeekFrom::Start(length))?;
+        Ok(Self::to(path, file, length))
+    }
+
+    fn to(path: &Path, file: File, length: u64) -> Self {
+        Self { name: path.display().to_string(), path: path.to_owned(), file: Some(file), length }
+    }
+
+    /// The checkpoint that says how much of it is there, with its name.
+    pub fn checkpoint(&self) -> (String, Vec<u8>) {
+        (checkpoint_name(&self.path), self.length.to_le_bytes().to_vec())
+    }
+
+    /// Appends lines; a file is synced, so that the store never knows of lines that are not there.
+    ///
+    /// # Errors
+    /// When writing or syncing fails; neither is tried again.
+    pub fn append(&mut self, lines: &str) -> io::Result<()> {
+        if lines.is_empty() {
+            return Ok(());
+        }
+        let written = self.rotated().and_then(|()| match &mut self.file {
+            Some(file) => file.write_all(lines.as_bytes()).and_then(|()| synced(file)),
+            None => {
+                let mut out = io::stdout().lock();
+                out.write_all(lines.as_bytes()).and_then(|()| out.flush())
+            }
+        });
+        let name = if self.file.is_some() { &self.name } else { "standard output" };
+        written.map_err(|e| io::Error::new(e.kind(), format!("{name}: {e}")))?;
+        self.length += lines.len() as u64;
+        Ok(())
+    }
+
+    /// Goes on with the file that is at its path now, and at its end; with the old one as long as
+    /// there is no other that can be written to.
+    fn rotated(&mut self) -> io::Result<()> {
+        let Some(file) = &mut self.file else { return Ok(()) };
+        let own = file.metadata()?;
+        if !own.is_file() {
+            return Ok(());
+        }
+        if fs::metadata(&self.path).is_ok_and(|there| id(&there) == id(&own)) {
+            if own.len() < self.length {
+                self.length = file.seek(SeekFrom::End(0))?;
+            }
+            return Ok(());
+        }
+        let open = OpenOptions::new().create(true).write(true).truncate(false).open(&self.path);
+        let Ok(mut next) = open else { return Ok(()) };
+        self.length = next.seek(SeekFrom::End(0))?;
+        *file = next;
+        Ok(())
+    }
+}
+
+/// Syncs a file; a pipe or a terminal that was named has nothing to sync.
+fn synced(file: &File) -> io::Result<()> {
+    match file.sync_data() {
+        Err(e) if e.kind() == io::ErrorKind::InvalidInput => Ok(()),
+        other => other,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_full_disk_is_told_with_the_name_and_a_pipe_needs_no_sync() {
+        let full = Path::new("/dev/full");
+        if !full.exists() {
+            println!("skipped: no /dev/full here");
+            return;
+        }
+        let error = Output::create(full).unwrap().append("one\n").unwrap_err();
+        assert!(error.to_string().starts_with("/dev/full: No space"), "{error}");
+        Output::create(Path::new("/dev/null")).unwrap().append("one\n").unwrap();
+    }
+
+    #[test]
+    fn lines_that_were_not_acknowledged_are_cut_off() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("findings.ndjson");
+        let mut output = Output::create(&path).unwrap();
+        output.append("one\n").unwrap();
+        let (name, acknowledged) = output.checkpoint();
+        assert_eq!(name, checkpoint_name(&folder.path().join("./findings.ndjson")));
+        output.append("two\n").unwrap();
+        drop(output);
+        let mut output = Output::resume(&path, Some(acknowledged)).unwrap();
+        output.append("three\n").unwrap();
+        assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\nthree\n");
+        // What was acknowledged was in a file that has been rotated away since.
+        for other in [Some(6_u64.to_le_bytes().to_vec()), None] {
+            Output::resume(&path, other).unwrap().append("four\n").unwrap();
+        }
+        assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\nthree\nfour\nfour\n");
+    }
+
+    #[test]
+    fn a_file_that_is_rotated_is_left_and_its_successor_begins_anew() {
+        let folder = tempfile::tempdir().unwrap();
+        let (path, old) = (folder.path().join("findings.ndjson"), folder.path().join("old"));
+        let mut output = Output::create(&path).unwrap();
+        output.append("one\n").unwrap();
+        fs::rename(&path, &old).unwrap();
+        output.append("two\n").unwrap();
+        assert_eq!(fs::read_to_string(&old).unwrap(), "one\n");
+        assert_eq!((fs::read_to_string(&path).unwrap(), output.length), ("two\n".into(), 4));
+        // A copy was made, and the file emptied.
+        File::options().write(true).open(&path).unwrap().set_len(0).unwrap();
+        output.append("three\n").unwrap();
+        assert_eq!((fs::read_to_string(&path).unwrap(), output.length), ("three\n".into(), 6));
+        // Renamed, and nothing can be made in its place yet.
+        fs::rename(&path, folder.path().join("older")).unwrap();
+        fs::create_dir(&path).unwrap();
+        output.append("four\n").unwrap();
+        assert_eq!(fs::read_to_string(folder.path().join("older")).unwrap(), "three\nfour\n");
+    }
+}

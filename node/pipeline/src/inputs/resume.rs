@@ -1,0 +1,66 @@
+//! Lets `detect --follow` continue where a finite run stopped.
+//!
+//! A follower resumes the stored findings. If it read a file from the start after `detect` had
+//! analyzed it, every event would be added to its finding a second time.
+
+use super::{Input, Reader, Stored};
+use crate::recorder::SOURCE_CHECKPOINT;
+use host::{FollowCheckpoint, Packing, Segment};
+use std::path::Path;
+use store::Store;
+
+/// The name under which a finite run stores the end of a file. `detect` and `detect --follow` may
+/// spell the path differently.
+fn checkpoint_name(path: &Path) -> Option<String> {
+    let path = path.canonicalize().ok()?;
+    Some(format!("finite/{}", blake3::hash(path.as_os_str().as_encoded_bytes()).to_hex()))
+}
+
+impl Input {
+    /// Returns the name and content of a checkpoint at the end of a plain file that was read whole.
+    pub fn end_checkpoint(&self) -> Option<(String, Vec<u8>)> {
+        let Some(Reader::Once(source)) = &self.reader else { return None };
+        let is_whole = self.ended && self.ready.is_none() && self.held() == 0;
+        let file: &Segment = self.file.as_ref().filter(|_| is_whole)?;
+        (source.packing() == Packing::Plain).then_some(())?;
+        let mut decoder = self.decoder.checkpoint().clone();
+        // The reader drops a byte order mark, and the follower counts it.
+        decoder.offset = decoder.offset.max(self.consumed);
+        let follow = Some(file.checkpoint(decoder.offset).to_bytes().ok()?);
+        let stored = serde_json::to_vec(&Stored { follow, decoder, earlier: self.earlier }).ok()?;
+        Some((checkpoint_name(Path::new(&file.path))?, stored))
+    }
+}
+
+/// Returns the position from which to follow `path`: the follower's own, or the end that a finite
+/// run has reached in the same file, whichever is later.
+///
+/// # Errors
+/// When the store fails.
+pub fn follow_position(store: &Store, path: &Path) -> Result<Option<Vec<u8>>, store::Error> {
+    let view = store.view()?;
+    let own = view.checkpoint(&format!("{SOURCE_CHECKPOINT}{}", path.display()))?;
+    let finite = checkpoint_name(path).map(|name| view.checkpoint(&name)).transpose()?.flatten();
+    Ok(finite.and_then(|finite| adopt(path, &finite, own.as_deref())).or(own))
+}
+
+fn adopt(path: &Path, finite: &[u8], own: Option<&[u8]>) -> Option<Vec<u8>> {
+    let (mut stored, mut end) = parse(finite)?;
+    if let Some(own) = own {
+        let (own, at) = parse(own)?;
+        // A follower that stopped in a file that has since been rotated must finish that one.
+        if (at.dev, at.inode) != (end.dev, end.inode) || at.offset >= end.offset {
+            return None;
+        }
+        (end.segment, stored.earlier) = (at.segment, own.earlier);
+    }
+    end.is_in(path).then_some(())?;
+    stored.follow = Some(end.to_bytes().ok()?);
+    serde_json::to_vec(&stored).ok()
+}
+
+fn parse(bytes: &[u8]) -> Option<(Stored, FollowCheckpoint)> {
+    let stored: Stored = serde_json::from_slice(bytes).ok()?;
+    let at = FollowCheckpoint::from_bytes(stored.follow.as_ref()?).ok()?;
+    Some((stored, at))
+}

@@ -1,0 +1,21 @@
+//! The detection pipeline of one process: reads inputs, dispatches events to the detection actors,
+//! and records findings.
+//!
+//! `watchfire detect` and cluster nodes share this crate. Detection itself is in the engine, and
+//! routing between nodes in `datapath`. Start with [`supervision_tree`], which declares and starts
+//! the actors, then follow an event through [`dispatcher`] and [`recorder`].
+
+pub mod adapters;
+pub mod dispatcher;
+pub mod explanation;
+pub mod findings;
+pub mod inputs;
+pub mod labels;
+pub mod reader;
+pub mod recognition;
+pub mod recorder;
+pub mod rules;
+pub mod supervision_tree;
+#[cfg(feature = "testing")]
+pub mod testing;
+pub mod training;

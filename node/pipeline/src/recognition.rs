@@ -1,0 +1,93 @@
+//! Finds the records that were parsed but not analyzed, because no parser or rule is specific to
+//! the program that wrote them.
+
+use detection::rules::RuleSet;
+use std::collections::BTreeMap;
+use text::cut;
+use threat::event::Origin;
+use threat::{Body, Event, EventBatch, EventClass, Text, Timestamp};
+
+/// Programs that one input distinguishes: a server has some dozens that write to its log.
+const MAX_KINDS: usize = 256;
+
+/// The product and service under which all further programs are counted.
+const OVERFLOW: (&str, &str) = ("other", "programs");
+
+/// Characters of a program's name in reports and metrics.
+const NAME_CHARS: usize = 80;
+
+/// Linux programs for which the decoder has a parser. Their untyped records are those that the
+/// parser found irrelevant, such as a closed connection.
+const PARSED_PROGRAMS: [&str; 7] = ["auditd", "cron", "crond", "login", "sshd", "su", "sudo"];
+
+/// Prefixes of programs that write to every host's syslog and say nothing about security. They
+/// are counted without a warning, which would otherwise never clear.
+const ROUTINE_PROGRAMS: [&str; 9] = [
+    "linux anacron",
+    "linux chronyd",
+    "linux dbus",
+    "linux dhclient",
+    "linux networkmanager",
+    "linux ntpd",
+    "linux rsyslogd",
+    "linux syslog-ng",
+    "linux systemd",
+];
+
+/// Returns whether a name from [`Kinds::unknown_to`] is that of a housekeeping program.
+pub fn is_routine(name: &str) -> bool {
+    ROUTINE_PROGRAMS.iter().any(|prefix| name.starts_with(prefix))
+}
+
+/// Counts of the events without a class, by product and service.
+#[derive(Clone, Debug, Default)]
+pub struct Kinds {
+    counts: BTreeMap<(Text, Text), u64>,
+}
+
+impl Kinds {
+    /// Counts a batch.
+    pub fn observe(&mut self, batch: &EventBatch) {
+        for event in batch.events.iter().filter(|event| event.class() == EventClass::Generic) {
+            self.count((event.origin.product.clone(), event.origin.service.clone()), 1);
+        }
+    }
+
+    /// Adds the counts of another input.
+    pub fn add(&mut self, other: Self) {
+        other.counts.into_iter().for_each(|(kind, count)| self.count(kind, count));
+    }
+
+    fn count(&mut self, kind: (Text, Text), count: u64) {
+        let has_room = self.counts.len() < MAX_KINDS || self.counts.contains_key(&kind);
+        let kind = if has_room { kind } else { (OVERFLOW.0.into(), OVERFLOW.1.into()) };
+        *self.counts.entry(kind).or_default() += count;
+    }
+
+    /// Returns whether all events had a class.
+    pub fn is_empty(&self) -> bool {
+        self.counts.is_empty()
+    }
+
+    /// Returns the programs that no parser or rule covers with their counts, most frequent first.
+    pub fn unknown_to(&self, rules: &RuleSet) -> Vec<(String, u64)> {
+        let unknown = self.counts.iter().filter(|((p, s), _)| !is_covered(p, s, rules));
+        let mut named: Vec<(String, u64)> = unknown
+            .map(|((product, service), n)| (cut(&format!("{product} {service}"), NAME_CHARS), *n))
+            .collect();
+        named.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));
+        named
+    }
+}
+
+fn is_covered(product: &str, service: &str, rules: &RuleSet) -> bool {
+    let routed = |service| {
+        let origin = Origin::new(product, service);
+        rules.routed(&Event::new(Timestamp::default(), origin, Body::Generic))
+    };
+    match product {
+        // Keyword rules see every syslog line. That does not make a firewall's log analyzed.
+        "linux" => PARSED_PROGRAMS.contains(&service) || routed(service) > routed(""),
+        _ => routed(service) > 0,
+    }
+}

@@ -1,0 +1,21 @@
+//! New devices in words, which claim no more than is known.
+
+use detection::tally::NewDevice;
+use text::{plural, visible};
+
+/// What stands before a new device's most unusual events.
+pub fn sentence(new: &NewDevice) -> String {
+    let (device, events) = (visible(&new.device), plural(new.events, "event", "events"));
+    let follows = match new.unusual.is_empty() {
+        true => "",
+        false => " Its most unusual events, within your budget; not confirmed:",
+    };
+    format!("{device} ({events}): this device is new: still learning.{follows}")
+}
+
+/// How many devices there are beyond those `shown`, if any.
+pub fn further(all: &[NewDevice], shown: usize) -> Option<String> {
+    let more = all.len().saturating_sub(shown) as u64;
+    (more > 0)
+        .then(|| plural(more, "further new device", "further new devices") + " (--json lists them)")
+}

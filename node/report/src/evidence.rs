@@ -1,0 +1,38 @@
+//! The rules that matched in a finding or an incident, for people and for programs.
+
+use serde_json::{Value, json};
+use std::collections::BTreeSet;
+use text::{time, visible};
+use threat::evidence::{MatchedRule, matched_rules};
+use threat::{Example, Incident, Severity};
+
+/// Returns a rule's title with its technique, such as `Security log cleared (T1070.001)`.
+pub fn rule_name(rule: &MatchedRule<'_>) -> String {
+    match &rule.hit.technique {
+        Some(technique) => format!("{} ({})", visible(&rule.hit.title), visible(technique)),
+        None => visible(&rule.hit.title),
+    }
+}
+
+/// Returns every rule that `examples` show, with its most severe example, as a JSON array.
+pub fn rules_json<'a>(examples: impl IntoIterator<Item = &'a Example>) -> Value {
+    let rule = |MatchedRule { hit, example }| {
+        json!({
+            "id": hit.id, "title": hit.title, "technique": hit.technique,
+            "severity": hit.severity.name().to_lowercase(),
+            "example": {
+                "time": time(example.time), "summary": example.summary, "raw": example.raw,
+                "source": example.source, "line": example.position.line,
+            },
+        })
+    };
+    matched_rules(examples).into_iter().map(rule).collect()
+}
+
+/// Adds the techniques of all rules that matched to `incident`. Its findings name only one each.
+pub fn add_techniques<'a>(incident: &mut Incident, examples: impl Iterator<Item = &'a Example>) {
+    let hits = examples.flat_map(|example| &example.verdict.rules);
+    let named = hits.filter(|hit| hit.severity >= Severity::Low).flat_map(|hit| &hit.technique);
+    let all: BTreeSet<_> = incident.techniques.iter().chain(named).cloned().collect();
+    incident.techniques = all.into_iter().collect();
+}

@@ -1,0 +1,354 @@
+//! The summary of a run: text for a terminal, JSON for scripts.
+//!
+//! One sentence, then the incidents with who, what, when, how much and what to do next, then only
+//! what is out of the ordinary: learning, records set aside, voters missing, load turned away.
+//! The caller says whether there is colour and how wide the terminal is; nothing is asked here.
+
+mod incidents;
+pub(crate) mod lines;
+
+use crate::accounts::{advice, factors};
+use crate::model::{MissingVoter, RunState, SourceReport};
+use crate::words::{self, absence};
+use crate::{RunReport, digest};
+use detection::tally::{NewDevice, RiskLevel};
+pub use incidents::{INCIDENTS_SHOWN, incident_json, incidents, with_story, with_story_json};
+use incidents::{show_run, told_json};
+use lines::Page;
+use serde_json::{Value, json};
+use std::cmp::Reverse;
+use std::collections::{BTreeMap, BTreeSet};
+use text::{number, percent, plural, span, time, visible};
+use threat::verdict::Absence;
+use threat::{EventClass, Timestamp};
+
+/// Accounts at high risk that are named; the others are counted.
+const ACCOUNTS_SHOWN: usize = 3;
+
+/// New devices that are named, and events of each; the others are counted.
+const NEW_SHOWN: usize = 3;
+
+/// Exceptions that are named with what they hid; the others are counted.
+const HIDDEN_SHOWN: usize = 5;
+
+/// Changes of a source shown in full: one corrupt log shows in many fields.
+pub const CHANGES_SHOWN: usize = 8;
+
+/// How the terminal wants it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Style {
+    /// Colour and weight: stdout is a terminal and `NO_COLOR` is unset.
+    pub colour: bool,
+    /// Columns; less than 40 is taken as 40.
+    pub width: usize,
+}
+
+/// The summary as text, with a line end after each line.
+pub fn text(report: &RunReport, style: &Style) -> String {
+    let mut page = Page::new(style);
+    page.heading(&report.sentence());
+    page.plain(&facts(report));
+    show_run(&mut page, report);
+    page.blank();
+    state(&mut page, report);
+    sources(&mut page, report);
+    voters(&mut page, report);
+    hidden(&mut page, report);
+    accounts(&mut page, report);
+    new_devices(&mut page, report);
+    drifts(&mut page, report);
+    load(&mut page, report);
+    recall(&mut page, report);
+    see_more(&mut page, report);
+    page.finish()
+}
+
+/// Span, speed and sources in a line.
+fn facts(r: &RunReport) -> String {
+    let mut parts = Vec::new();
+    if let (Some(a), Some(b)) = (r.first_event, r.last_event) {
+        parts.push(span(a, b));
+    }
+    parts.push(plural(r.sources.len() as u64, "source", "sources"));
+    parts.push(format!(
+        "read in {} ({} events/s)",
+        text::duration(r.elapsed_secs),
+        number(r.events_per_second.max(0.0).round() as u64)
+    ));
+    parts.join(" · ")
+}
+
+fn state(page: &mut Page, r: &RunReport) {
+    match r.state {
+        RunState::Learning { rows, needed } => page.note(
+            "State",
+            &format!(
+                "learning: {} of {} rows seen; until then the rules decide alone",
+                number(rows),
+                number(needed)
+            ),
+        ),
+        RunState::Ready => {
+            if let Some(b) = &r.bundle {
+                let id: String = b.id.chars().take(12).collect();
+                let rows = plural(b.rows, "benign row", "benign rows");
+                page.note(
+                    "State",
+                    &format!(
+                        "ready: bundle {} ({id}), {rows}, budget {}",
+                        visible(&b.version),
+                        visible(&r.budget)
+                    ),
+                );
+            }
+        }
+    }
+}
+
+/// Logs without much that rules or models apply to, which are named one by one.
+const PASSED_OVER_SHOWN: usize = 3;
+
+/// Reports the records that were not analyzed, by source and program.
+fn passed_over(page: &mut Page, r: &RunReport) {
+    let sources: Vec<&SourceReport> = r.sources.iter().filter(|s| s.has_unanalyzed()).collect();
+    if sources.len() <= PASSED_OVER_SHOWN {
+        for s in sources {
+            let told = words::passed_over(&s.unrecognised, s.counts.events);
+            page.note("Source", &format!("{}: {told}", visible(&s.name)));
+        }
+        return;
+    }
+    let mut kinds: BTreeMap<&str, u64> = BTreeMap::new();
+    for (kind, count) in sources.iter().flat_map(|s| &s.unrecognised) {
+        *kinds.entry(kind).or_default() += count;
+    }
+    let mut kinds: Vec<(String, u64)> = kinds.into_iter().map(|(k, n)| (k.to_owned(), n)).collect();
+    kinds.sort_by_key(|(_, count)| Reverse(*count));
+    let events = sources.iter().map(|s| s.counts.events).sum();
+    let told = words::passed_over(&kinds, events);
+    page.note("Source", &format!("in {} logs {told}", sources.len()));
+}
+
+fn sources(page: &mut Page, r: &RunReport) {
+    passed_over(page, r);
+    for s in &r.sources {
+        let (c, name) = (&s.counts, visible(&s.name));
+        // A source without a format has one problem, which is reported below.
+        if c.quarantined > 0 && !s.is_no_log() {
+            let first = s.quarantined.first().map_or(String::new(), |q| {
+                format!("; first on line {}: {}", number(q.line), visible(&q.reason))
+            });
+            let of = plural(c.read, "record", "records");
+            page.note(
+                "Source",
+                &format!("{name}: {} of {of} set aside as malformed{first}", number(c.quarantined)),
+            );
+        }
+        if !c.balanced() {
+            page.note("Source", &format!("{name}: counts do not add up; please report this"));
+        }
+        for p in &s.problems {
+            page.note("Source", &format!("{name}: {}", visible(p)));
+        }
+        for note in s.quality.iter().take(CHANGES_SHOWN) {
+            page.note("Change", &format!("{name}: {}", words::quality(note)));
+        }
+        let more = s.quality.len().saturating_sub(CHANGES_SHOWN) as u64 + s.quality_turned_away;
+        if more > 0 {
+            let n = plural(more, "further change", "further changes");
+            page.note("Change", &format!("{name}: {n} (--report lists them)"));
+        }
+    }
+}
+
+/// Voters that did not answer, a line for each reason; without those that are still learning if the
+/// state says so already.
+fn voters(page: &mut Page, r: &RunReport) {
+    let learning = matches!(r.state, RunState::Learning { .. });
+    let mut told: Vec<(Absence, Vec<&MissingVoter>)> = Vec::new();
+    for m in &r.verdicts.missing {
+        if learning && m.reason == Absence::Learning {
+            continue;
+        }
+        match told.iter_mut().find(|(why, _)| *why == m.reason) {
+            Some((_, voters)) => voters.push(m),
+            None => told.push((m.reason, vec![m])),
+        }
+    }
+    for (why, voters) in told {
+        let most = voters.iter().map(|m| m.verdicts).max().unwrap_or_default();
+        let same = voters.iter().all(|m| m.verdicts == most);
+        let upto = if same { "" } else { "up to " };
+        let names: Vec<String> = voters.iter().map(|m| m.detector.name().to_owned()).collect();
+        let (names, n) = (text::list(&names), plural(most, "verdict", "verdicts"));
+        page.note("Voters", &format!("{names} missing in {upto}{n} ({})", absence(why)));
+    }
+}
+
+/// What exceptions hid: the sum, then each of them.
+fn hidden(page: &mut Page, r: &RunReport) {
+    for by in r.hidden.by.iter().take(HIDDEN_SHOWN) {
+        let verdicts = match (by.verdicts, by.partly) {
+            (0, partly) => format!("part of {}", plural(partly, "verdict", "verdicts")),
+            (all, 0) => plural(all, "verdict", "verdicts"),
+            (all, partly) => {
+                format!("{} and part of {}", plural(all, "verdict", "verdicts"), number(partly))
+            }
+        };
+        let (id, scope, reason) = (&by.exception, visible(&by.scope), visible(&by.reason));
+        page.note("Hidden", &format!("{verdicts} by exception {id} ({scope}): {reason}"));
+    }
+    let more = r.hidden.by.len().saturating_sub(HIDDEN_SHOWN) as u64;
+    if more > 0 {
+        let more = plural(more, "further exception", "further exceptions");
+        page.note(
+            "Hidden",
+            &format!("{} in all, also by {more}", plural(r.hidden.verdicts, "verdict", "verdicts")),
+        );
+    }
+}
+
+/// Accounts at high risk; those at medium risk are in the report.
+fn accounts(page: &mut Page, r: &RunReport) {
+    let high: Vec<_> = r.accounts.iter().filter(|a| a.level >= RiskLevel::High).collect();
+    for a in high.iter().take(ACCOUNTS_SHOWN) {
+        page.note(
+            "Account",
+            &format!(
+                "{} at {} risk ({:.1}) at {}: {}",
+                visible(&a.account),
+                a.level.name(),
+                a.risk,
+                time(a.at),
+                factors(a)
+            ),
+        );
+    }
+    let more = high.len().saturating_sub(ACCOUNTS_SHOWN) as u64;
+    if more > 0 {
+        page.note(
+            "Account",
+            &format!(
+                "{} at high risk (--report lists them)",
+                plural(more, "further account", "further accounts")
+            ),
+        );
+    }
+}
+
+fn new_devices(page: &mut Page, r: &RunReport) {
+    for new in r.new_devices.iter().take(NEW_SHOWN) {
+        page.note("New", &digest::sentence(new));
+        for event in new.unusual.iter().take(NEW_SHOWN) {
+            let (when, what) = (time(event.time), visible(&event.summary));
+            page.note("", &format!("{when} {what} (score {:.1})", event.score));
+        }
+        if let more @ 1.. = new.unusual.len().saturating_sub(NEW_SHOWN) {
+            page.note("", &format!("and {more} more (--report lists them)"));
+        }
+    }
+    if let Some(more) = digest::further(&r.new_devices, NEW_SHOWN) {
+        page.note("New", &more);
+    }
+}
+
+fn new_device_json(new: &NewDevice) -> Value {
+    let unusual = new.unusual.iter().map(|event| {
+        json!({
+            "at": at(event.time), "score": event.score, "summary": event.summary,
+            "label": event.label,
+        })
+    });
+    json!({ "device": new.device, "events": new.events, "unusual": unusual.collect::<Value>() })
+}
+
+/// The classes whose scores of benign events have changed; which voters and how is in the report.
+fn drifts(page: &mut Page, r: &RunReport) {
+    let Some(first) = r.drift.iter().map(|d| d.first).min() else { return };
+    let classes: BTreeSet<EventClass> = r.drift.iter().map(|d| d.class).collect();
+    let classes: Vec<String> = classes.iter().map(|c| c.name().to_owned()).collect();
+    page.note(
+        "Drift",
+        &format!(
+            "since {} the scores of {} events differ from training (--report has the details); if \
+             the change is permanent, retrain with `watchfire train`",
+            text::time(first),
+            text::list(&classes)
+        ),
+    );
+}
+
+fn load(page: &mut Page, r: &RunReport) {
+    for (why, &n) in r.overload.shed.iter().filter(|(_, n)| **n > 0) {
+        page.note("Shed", &format!("{}: {}", plural(n, "event", "events"), visible(why)));
+    }
+    for (kind, count) in r.lost() {
+        page.note("Limit", &format!("{}: {}; {}", kind.what(), number(count), kind.advice()));
+    }
+}
+
+fn recall(page: &mut Page, r: &RunReport) {
+    let Some(labelled) = &r.labelled else { return };
+    let parts: Vec<String> = labelled
+        .iter()
+        .map(|(label, l)| {
+            let (found, rows) = (number(l.found), number(l.rows));
+            format!("{} {found} of {rows} ({})", visible(label), percent(l.found, l.rows))
+        })
+        .collect();
+    page.note("Labels", &format!("flagged by label: {}", parts.join(" · ")));
+}
+
+fn see_more(page: &mut Page, r: &RunReport) {
+    if let Some(t) = r.ranked().first() {
+        page.note("Why", &format!("watchfire explain {}", &t.id.to_string()[..12]));
+    }
+    match &r.outputs.report {
+        Some(path) => page.note("Report", &format!("{} (open it in a browser)", visible(path))),
+        None => page.note("Report", "add --report FILE.html for a page with every reason"),
+    }
+    match &r.outputs.findings {
+        Some(path) => page
+            .note("Output", &format!("{} (OCSF findings, one JSON object a line)", visible(path))),
+        None => {
+            page.note("Output", "add --output FILE.jsonl for OCSF findings, one JSON object a line")
+        }
+    }
+}
+
+fn at(t: Timestamp) -> Value {
+    json!({ "time": time(t), "micros": t.micros() })
+}
+
+/// The summary for scripts: the same content, stable keys, no colour, times in RFC 3339 with their
+/// microseconds beside them.
+pub fn json(report: &RunReport) -> Value {
+    let r = report;
+    let incidents: Vec<Value> = r.incidents.iter().map(|i| told_json(r, i)).collect();
+    let accounts: Vec<Value> = r
+        .accounts
+        .iter()
+        .map(|a| {
+            json!({
+                "account": a.account, "risk": f64::from(a.risk), "level": a.level,
+                "first": at(a.first), "at": at(a.at), "logons": a.logons,
+                "factors": {
+                    "new_hosts": a.new_hosts, "new_sources": a.new_sources,
+                    "odd_hours": a.odd_hours, "impossible_travel": a.journeys,
+                },
+                "why": factors(a), "advice": advice(a),
+            })
+        })
+        .collect();
+    json!({
+        "version": r.version, "sentence": r.sentence(), "state": r.state,
+        "elapsed_seconds": r.elapsed_secs, "events_per_second": r.events_per_second,
+        "first_event": r.first_event.map(at), "last_event": r.last_event.map(at),
+        "intake": r.intake(), "verdicts": r.verdicts, "hidden": r.hidden,
+        "bundle": r.bundle, "budget": r.budget,
+        "incidents": incidents, "findings": r.threats.len(), "labelled": r.labelled,
+        "drift": r.drift, "accounts": accounts,
+        "new_devices": r.new_devices.iter().map(new_device_json).collect::<Value>(),
+        "sources": r.sources, "overload": r.overload, "losses": r.losses, "outputs": r.outputs,
+    })
+}

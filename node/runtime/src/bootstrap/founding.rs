@@ -1,0 +1,87 @@
+//! The first start of a node: it founds a cluster, or gets an id from the one that is there.
+
+use super::Error;
+use admin::config::NodeConfig;
+use cluster::control::{self, ControlRequest, ControlResponse, ask};
+use cluster::fabric::{Error as LinkError, Fabric};
+use cluster::member;
+use std::sync::Arc;
+use std::time::Duration;
+use tokio::task::JoinSet;
+
+/// The id of the node that founds a cluster.
+const FOUNDER: u64 = 1;
+
+/// How long a new node tries to get an id before it says why it has none.
+const TRY_TIME: Duration = Duration::from_secs(10);
+
+/// How often it tries before it ends, so that who started it learns of it.
+const TRIES: u32 = 6;
+
+/// How long another node may take to say whether it belongs to a cluster.
+const SEED_TIME: Duration = Duration::from_secs(3);
+
+/// The id of a node that has none yet.
+///
+/// # Errors
+/// [`Error::Alone`], [`Error::Founded`], [`Error::Member`] when no cluster takes it.
+pub(super) async fn first_id(
+    config: &NodeConfig,
+    address: &str,
+    founds: bool,
+    fabric: &Arc<Fabric>,
+) -> Result<u64, Error> {
+    // All nodes may have the same list; this one does not answer yet.
+    let others: Vec<String> = config.seeds.iter().filter(|s| *s != address).cloned().collect();
+    if founds {
+        return match cluster_of(others, fabric).await {
+            None => Ok(FOUNDER),
+            Some((seed, what)) => Err(Error::Founded { name: config.name.clone(), seed, what }),
+        };
+    }
+    if others.is_empty() {
+        return Err(Error::Alone(config.name.clone()));
+    }
+    let mut left = TRIES;
+    loop {
+        left -= 1;
+        match member::ask_for_id(fabric, &others, address, TRY_TIME).await {
+            Err(error @ (member::Error::Control(_) | member::Error::Undecided(_))) if left > 0 => {
+                let seconds = left * TRY_TIME.as_secs() as u32;
+                tracing::warn!(
+                    "{}: no cluster takes it in yet, and it ends in {seconds} s: {error}",
+                    config.name
+                );
+            }
+            Err(error @ member::Error::Control(control::Error::Unreachable(_))) => {
+                return Err(Error::Nobody(error));
+            }
+            id => return Ok(id?),
+        }
+    }
+}
+
+/// One of these nodes that belongs to a cluster, and by what that is known.
+async fn cluster_of(others: Vec<String>, fabric: &Arc<Fabric>) -> Option<(String, String)> {
+    let mut asking = JoinSet::new();
+    for address in others {
+        let fabric = Arc::clone(fabric);
+        asking.spawn(async move {
+            let status = ControlRequest::Status { digest: false };
+            (ask(&fabric, &address, &status, SEED_TIME).await, address)
+        });
+    }
+    while let Some(answer) = asking.join_next().await {
+        if let Ok((Err(control::Error::Link(LinkError::Refused(reason))), address)) = answer {
+            return Some((address, format!("it refuses this node: {reason}")));
+        }
+
+        if let Ok((Ok(ControlResponse::Status(status)), address)) = answer
+            && !status.members.is_empty()
+        {
+            let names: Vec<&str> = status.members.values().map(|m| &*m.name).collect();
+            return Some((address, format!("of {}", names.join(", "))));
+        }
+    }
+    None
+}

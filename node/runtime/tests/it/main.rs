@@ -1,0 +1,18 @@
+//! The whole path within one process, and what it tells.
+
+#![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
+
+mod bad_input;
+#[path = "../../../../tests/process/conn.rs"]
+mod conn;
+mod datagrams;
+mod exceptions;
+mod faults;
+mod findings;
+mod live;
+mod merging;
+mod ordering;
+mod playbooks;
+mod recorded;
+mod report;
+mod support;

@@ -1,0 +1,97 @@
+//! What logs say is judged the same whatever the order of their records, and of their files.
+
+use crate::conn::HEADER;
+use detect::{Request, run};
+use detection::rules::RuleSet;
+use host::walk;
+use report::RunReport;
+use std::fmt::Write as _;
+use std::path::Path;
+use std::sync::Arc;
+use threat::entropy::Rng;
+use threat::{Severity, ThreatClass};
+use tokio::sync::watch;
+
+/// What the rules tell of all logs in a folder.
+async fn judged(folder: &Path) -> RunReport {
+    let places = walk(&[folder.to_owned()]).inputs;
+    let places = places.into_iter().map(|i| (i.place, i.size)).collect();
+    let rules = Arc::new(RuleSet::load(true, &[]).0);
+    let mut request = Request::new(places, rules, "10/million".parse().unwrap());
+    (request.learns, request.options.reference_year) = (false, 2026);
+    let (_stop, stopped) = watch::channel(false);
+    run(request, stopped, |_| {}).await.unwrap()
+}
+
+/// Connections with their start, their end and their line: browsing, and beside it a host that
+/// calls its controller every four minutes and stays connected for longer than that.
+fn connections(rng: &mut Rng) -> Vec<(f64, f64, String)> {
+    let mut all = Vec::new();
+    let mut add = |start: f64, seconds: f64, from: &str, to: &str, sent: usize| {
+        let uid = all.len();
+        let ends = format!("{from}\t50000\t{to}\t443\ttcp\tssl");
+        let counts = format!("{sent}\t900\tSF\t9\t{sent}\t9\t900");
+        let line = format!("{start:.6}\tC{uid}\t{ends}\t{seconds:.6}\t{counts}\n");
+        all.push((start, start + seconds, line));
+    };
+    for i in 0..5_000 {
+        let start = 1_767_600_000.0 + f64::from(i) * 2.0 + rng.unit();
+        let (from, to) = (format!("10.0.2.{}", i % 60), format!("198.51.100.{}", rng.below(200)));
+        add(start, rng.range(0.1, 1.0), &from, &to, rng.below(3_000));
+    }
+    for i in 0..40 {
+        let start = 1_767_600_000.5 + f64::from(i) * 240.0;
+        add(start, 400.0 + rng.unit(), "10.0.0.5", "203.0.113.9", 500);
+    }
+    all
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn long_connections_are_judged_the_same_whatever_the_order_of_a_log() {
+    let folder = tempfile::tempdir().unwrap();
+    let mut rng = Rng::new(7);
+    let mut log = connections(&mut rng);
+    let mut told = Vec::new();
+    for order in ["start", "end", "newest first", "none"] {
+        match order {
+            "start" => log.sort_by(|a, b| a.0.total_cmp(&b.0)),
+            "end" => log.sort_by(|a, b| a.1.total_cmp(&b.1)),
+            "newest first" => log.sort_by(|a, b| b.0.total_cmp(&a.0)),
+            _ => rng.shuffle(&mut log),
+        }
+        let lines: String = log.iter().map(|(.., line)| line.as_str()).collect();
+        std::fs::write(folder.path().join("conn.log"), format!("{HEADER}{lines}")).unwrap();
+        let report = judged(folder.path()).await;
+        assert_eq!(report.sources[0].problems, [""; 0], "{order}");
+        let threats = report.threats.iter();
+        told.push(threats.map(|t| (t.id, t.class, t.severity, t.count)).collect::<Vec<_>>());
+    }
+    let calls = |t: &(_, ThreatClass, Severity, _)| t.1 == ThreatClass::CommandAndControl;
+    assert!(told[0].iter().any(calls), "{:?}", told[0]);
+    for other in &told[1..] {
+        assert_eq!(other, &told[0]);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn more_files_than_are_open_at_once_are_judged_in_the_order_of_their_time() {
+    let folder = tempfile::tempdir().unwrap();
+    // As rotation names them: the higher the number, the older.
+    for file in 0..96 {
+        let hour = 95 - file;
+        let log = (0..6).fold(String::new(), |mut log, i| {
+            let (day, hour, minute) = (5 + hour / 24, hour % 24, i * 10);
+            let _never = writeln!(
+                log,
+                "Jan  {day} {hour:02}:{minute:02}:07 mail1 sshd[{i}]: Failed password for ann from \
+                 10.0.0.9 port 4{file:02}{i} ssh2"
+            );
+            log
+        });
+        std::fs::write(folder.path().join(format!("auth.log.{file:02}")), log).unwrap();
+    }
+    let report = judged(folder.path()).await;
+    assert_eq!(report.verdicts.total, 96 * 6);
+    let told: Vec<_> = report.threats.iter().map(|t| (t.class, t.rules.top().to_vec())).collect();
+    assert!(told.is_empty(), "a failure every ten minutes is no guessing: {told:?}");
+}

@@ -1,0 +1,70 @@
+//! Which documents can be published as CACAO 2.0 playbooks, and what is said of the others.
+
+use models::rollout::limits::PLAYBOOK_BYTES;
+use models::rollout::playbook_name;
+use serde_json::{Value, json};
+
+const REQUIRED: [&str; 9] = [
+    "type",
+    "spec_version",
+    "id",
+    "name",
+    "created_by",
+    "created",
+    "modified",
+    "workflow",
+    "workflow_start",
+];
+
+fn told(document: &Value) -> Result<String, String> {
+    playbook_name(document.to_string().as_bytes())
+}
+
+#[test]
+fn each_required_property_that_is_missing_or_wrong_is_named() {
+    let uuid = "4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab";
+    let start = format!("start--{uuid}");
+    let mut good = json!({
+        "type": "playbook", "spec_version": "cacao-2.0", "id": format!("playbook--{uuid}"),
+        "name": "isolate", "created_by": format!("identity--{uuid}"),
+        "created": "2026-01-05T08:00:00.000Z", "modified": "2026-01-05T08:00:00.000Z",
+        "workflow_start": start,
+    });
+    good["workflow"][&start] = json!({ "type": "start" });
+    assert_eq!(told(&good).unwrap(), "isolate");
+    for name in REQUIRED {
+        let mut without = good.clone();
+        without.as_object_mut().unwrap().remove(name);
+        let reason = told(&without).unwrap_err();
+        assert!(reason.contains(&format!("{name:?} is missing")), "{reason}");
+        let mut wrong = good.clone();
+        wrong[name] = json!(["--"]);
+        let reason = told(&wrong).unwrap_err();
+        assert!(reason.contains(&format!("{name:?} is not ")), "{reason}");
+    }
+    let all = told(&json!({})).unwrap_err();
+    assert_eq!(all.matches("is missing").count(), REQUIRED.len(), "{all}");
+}
+
+#[test]
+fn what_is_no_document_is_told() {
+    for (bad, reason) in [("[", "JSON"), ("[]", "type"), ("7", "workflow")] {
+        assert!(playbook_name(bad.as_bytes()).unwrap_err().contains(reason), "{bad}");
+    }
+    let large = vec![b' '; PLAYBOOK_BYTES + 1];
+    assert!(playbook_name(&large).unwrap_err().contains("at most"));
+    // However deep it is.
+    let deep = "[".repeat(PLAYBOOK_BYTES);
+    assert!(playbook_name(deep.as_bytes()).is_err());
+}
+
+#[test]
+fn playbooks_of_others_are_taken() {
+    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
+    let Ok(files) = std::fs::read_dir(folder) else { return println!("skipped: no playbooks") };
+    for file in files {
+        let path = file.unwrap().path();
+        let name = playbook_name(&std::fs::read(&path).unwrap());
+        assert!(name.is_ok(), "{}: {name:?}", path.display());
+    }
+}

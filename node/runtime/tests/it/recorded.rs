@@ -1,0 +1,84 @@
+//! Attacks on hosts that other people recorded: what the shipped rules say of them. Skipped where
+//! the recordings are absent.
+
+use detection::rules::{Correlator, EventView, RuleSet, WindowValues};
+use host::{ByteSource, Place, walk};
+use intake::{Decoder, Options};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use threat::{RuleHit, Severity, SourceId};
+
+/// The recordings of a folder that end so, by the folder that they are in.
+fn recordings(name: &str, ending: &str) -> Option<BTreeMap<PathBuf, Vec<Place>>> {
+    let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
+    let root = PathBuf::from(root).join(name);
+    if !root.is_dir() {
+        println!("skipped: no {name}");
+        return None;
+    }
+    let mut found: BTreeMap<PathBuf, Vec<Place>> = BTreeMap::new();
+    for input in walk(&[root]).inputs {
+        let path = PathBuf::from(input.place.to_string());
+        if path.to_string_lossy().ends_with(ending) {
+            found.entry(path.parent().unwrap().to_owned()).or_default().push(input.place);
+        }
+    }
+    Some(found)
+}
+
+/// What is told of a recording: hits that make a finding.
+fn told(rules: &RuleSet, place: &Place) -> Vec<RuleHit> {
+    let mut decoder = Decoder::new(SourceId(0), Options::default());
+    let mut source = ByteSource::open(place).unwrap();
+    let mut chunk = Vec::new();
+    while source.read_chunk(&mut chunk).unwrap() > 0 {
+        decoder.push(&chunk);
+        chunk.clear();
+    }
+    decoder.finish();
+    let (mut correlator, window) = (Correlator::new(rules), WindowValues::default());
+    let mut hits = Vec::new();
+    while let Some(batch) = decoder.next_batch(true) {
+        for event in &batch.events {
+            let matched = rules.evaluate(&EventView::new(event, &window, batch.raw(event)));
+            hits.extend(matched.hits);
+            hits.extend(matched.correlation.iter().flat_map(|input| correlator.feed(input)));
+        }
+    }
+    hits.retain(|hit| hit.severity >= Severity::Low);
+    hits
+}
+
+#[test]
+fn recorded_attacks_on_windows_are_named_by_their_technique() {
+    let Some(recordings) = recordings("evtx-mitre", ".evtx") else { return };
+    let (rules, _) = RuleSet::load(true, &[]);
+    let (mut all, mut named, mut missed) = (0, 0, Vec::new());
+    for (folder, places) in recordings {
+        let technique = folder.file_name().unwrap().to_string_lossy().into_owned();
+        for place in places {
+            all += 1;
+            let hits = told(&rules, &place);
+            let techniques: BTreeSet<_> = hits.iter().filter_map(|h| h.technique.clone()).collect();
+            if techniques.iter().any(|t| t.split('.').next() == Some(&technique)) {
+                named += 1;
+            } else {
+                missed.push(format!("{place}: {techniques:?}"));
+            }
+        }
+    }
+    println!("{named} of {all} are named; not: {missed:#?}");
+    assert_eq!(all, 120);
+    assert!(named >= 75, "{named}");
+}
+
+#[test]
+fn public_positives_are_found_without_their_rules() {
+    let Some(recordings) = recordings("sigma/regression", ".json") else { return };
+    let (rules, _) = RuleSet::load(true, &[]);
+    let all = recordings.len();
+    let found = |places: &Vec<Place>| places.iter().any(|place| !told(&rules, place).is_empty());
+    let found = recordings.values().filter(|places| found(places)).count();
+    println!("{found} of {all} are found");
+    assert!(found >= 45, "{found} of {all}");
+}

@@ -1,0 +1,35 @@
+//! The subcommands, one module each. They parse arguments, call the libraries and print.
+
+pub mod access;
+pub mod actors;
+pub mod audit;
+pub mod backup;
+pub mod bench;
+pub mod bundle;
+pub mod ca;
+pub mod cluster;
+pub mod config;
+pub mod detect;
+pub mod evaluate;
+pub mod exceptions;
+pub mod explain;
+pub mod forecast;
+pub mod generate;
+pub mod indicators;
+pub mod join;
+pub mod label;
+pub mod learning;
+pub mod models;
+pub mod node;
+pub mod notify;
+pub mod playbook;
+pub mod region;
+pub mod respond;
+pub mod rules;
+pub mod send;
+#[cfg(feature = "simulate")]
+pub mod simulate;
+pub mod threats;
+pub mod train;
+pub mod up;
+pub mod workload;

@@ -1,0 +1,178 @@
+//! `watchfire actors`: what runs within the nodes of a cluster, and how it does.
+
+use crate::prompt::{print, print_json};
+use admin::Cluster;
+use admin::actor_admin::message::{ActorView, Mailbox, NodeActors};
+use anyhow::Result;
+use clap::{Args, ValueEnum};
+use serde_json::{Value, json};
+use std::fmt::Write as _;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// Actors that `--top` lists.
+const TOP: usize = 20;
+
+/// What the help ends with.
+const AFTER: &str = "\
+A node is a tree of actors. What fails is started again by its supervisor, which gives up, and ends
+the node, when that does not help. Any node is asked, and asks the others.
+
+Examples:
+  watchfire actors                          the trees of all nodes
+  watchfire actors --node eu-1              that of one
+  watchfire actors --top mailbox            where most waits, over all nodes
+  watchfire actors --output json            with what each actor says of itself
+  watchfire actors --output dot | dot -Tsvg > actors.svg
+
+Exit codes: 0 all are up, 1 a node does not answer or an actor is not up.";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Only the actors of this node
+    #[arg(long, value_name = "NAME")]
+    node: Option<String>,
+    /// List the actors that have most of it, instead of trees
+    #[arg(long, value_enum, value_name = "WHAT", conflicts_with = "output")]
+    top: Option<Top>,
+    /// File with nodes to ask and the operator's certificate
+    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    cluster: PathBuf,
+    /// How to print
+    #[arg(long, value_enum, default_value_t = Form::Text)]
+    output: Form,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+enum Form {
+    /// For people
+    Text,
+    /// For programs, with the state of each actor
+    Json,
+    /// A graph for Graphviz
+    Dot,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum Top {
+    /// Messages that wait
+    Mailbox,
+    /// Messages handled in a second
+    Rate,
+    /// Time that a message takes
+    Time,
+    /// Times that it was started again
+    Restarts,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let nodes = crate::runtime()?.block_on(async {
+        let cluster = Cluster::open(&arguments.cluster)?;
+        cluster.actors(arguments.node.as_deref(), arguments.output == Form::Json).await
+    })?;
+    match (arguments.top, arguments.output) {
+        (Some(what), _) => print(&top(&nodes, what))?,
+        (None, Form::Text) => print(&nodes.iter().map(tree).collect::<String>())?,
+        (None, Form::Json) => print_json(&nodes.iter().map(value).collect())?,
+        (None, Form::Dot) => print(&graph(&nodes))?,
+    }
+    let up = |node: &NodeActors| {
+        node.actors.as_ref().is_ok_and(|all| all.iter().all(|actor| actor.status.name() == "up"))
+    };
+    Ok(if nodes.iter().all(up) { ExitCode::SUCCESS } else { crate::exit::FAILED.into() })
+}
+
+/// What stands behind an actor's name.
+pub fn columns(actor: &ActorView) -> String {
+    let mut line = format!("{:10} {:>8}", actor.status.name(), actor.restarts);
+    if let Some(Mailbox { depth, per_second, handling_ms, .. }) = actor.mailbox {
+        let _ = write!(line, " {depth:>8} {per_second:>9.1} {handling_ms:>9.2}");
+    }
+    if let Some(last) = actor.failures.first() {
+        let gap = if actor.mailbox.is_some() { "" } else { "                             " };
+        let _ = write!(line, "{gap}  {} s ago: {}", last.ms_ago / 1_000, last.reason);
+    }
+    line
+}
+
+/// What stands above [`columns`].
+pub const HEADER: &str = "status     restarts  waiting  a second   ms each  last failure";
+
+fn tree(node: &NodeActors) -> String {
+    let mut text = format!("{:36} {HEADER}\n", format!("{} ({})", node.node, node.region));
+    match &node.actors {
+        Ok(actors) => actors.iter().for_each(|actor| {
+            let (depth, name) = (actor.path.matches('/').count(), actor.path.rsplit('/').next());
+            let name = format!("{:1$}{2}", "", 2 * (depth + 1), name.unwrap_or_default());
+            let _ = writeln!(text, "{name:36} {}", columns(actor));
+        }),
+        Err(reason) => _ = writeln!(text, "  does not tell: {reason}"),
+    }
+    text
+}
+
+fn top(nodes: &[NodeActors], what: Top) -> String {
+    let mailbox = |actor: &ActorView| actor.mailbox.unwrap_or_default();
+    let most = |actor: &ActorView| match what {
+        Top::Mailbox => mailbox(actor).depth as f64,
+        Top::Rate => mailbox(actor).per_second,
+        Top::Time => mailbox(actor).handling_ms,
+        Top::Restarts => actor.restarts as f64,
+    };
+    let of_node = |node: &'_ NodeActors| {
+        let name = node.node.clone();
+        let all = node.actors.as_deref().unwrap_or_default().iter();
+        all.map(move |actor| (most(actor), format!("{name} {}", actor.path), actor.clone()))
+            .collect::<Vec<_>>()
+    };
+    let mut all: Vec<_> = nodes.iter().flat_map(of_node).collect();
+    all.sort_by(|a, b| b.0.total_cmp(&a.0));
+    let mut text = format!("{:56} {HEADER}\n", "actor");
+    for (_, name, actor) in all.iter().take(TOP) {
+        let _ = writeln!(text, "{name:56} {}", columns(actor));
+    }
+    for node in nodes.iter() {
+        if let Err(reason) = &node.actors {
+            let _ = writeln!(text, "{} does not tell: {reason}", node.node);
+        }
+    }
+    text
+}
+
+fn value(node: &NodeActors) -> Value {
+    let (name, region) = (&node.node, &node.region);
+    let actor = |actor: &ActorView| {
+        let mut value = json!(actor);
+        let state = actor.state.as_ref().and_then(|state| serde_json::from_str(state).ok());
+        value["state"] = state.unwrap_or(Value::Null);
+        value
+    };
+    match &node.actors {
+        Ok(actors) => {
+            let actors: Vec<Value> = actors.iter().map(actor).collect();
+            json!({ "node": name, "region": region, "actors": actors })
+        }
+        Err(reason) => json!({ "node": name, "region": region, "unreachable": reason }),
+    }
+}
+
+/// A graph with a box for each node. Names are labels of DNS or made by the program, which need no
+/// escaping.
+fn graph(nodes: &[NodeActors]) -> String {
+    let mut text = String::from("digraph actors {\n  rankdir=LR;\n  node [shape=box];\n");
+    for (number, node) in nodes.iter().enumerate() {
+        let _ = writeln!(text, "  subgraph cluster_{number} {{\n    label=\"{}\";", node.node);
+        for actor in node.actors.as_deref().unwrap_or_default() {
+            let (above, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
+            let id = |path: &str| format!("\"{}/{path}\"", node.node);
+            let color = if actor.status.name() == "up" { "" } else { ", color=red" };
+            let _ = writeln!(text, "    {} [label=\"{name}\"{color}];", id(&actor.path));
+            if !above.is_empty() {
+                let _ = writeln!(text, "    {} -> {};", id(above), id(&actor.path));
+            }
+        }
+        text.push_str("  }\n");
+    }
+    text + "}\n"
+}

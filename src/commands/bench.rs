@@ -1,0 +1,117 @@
+//! `watchfire bench`: throughput, latency and memory on this machine, end to end and by stage.
+
+mod jobs;
+
+use crate::{exit, runtime};
+use anyhow::Result;
+use clap::Args;
+use detect::bench::soak::{self, Soak};
+use detect::bench::{self, Load};
+use std::num::NonZeroU16;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+#[derive(Args)]
+pub struct Arguments {
+    /// Connections to generate and judge
+    #[arg(long, default_value_t = 1_000_000)]
+    events: usize,
+    /// Different source hosts among them
+    #[arg(long, default_value_t = 100_000)]
+    entities: usize,
+    /// Hosts that cause most of the traffic
+    #[arg(long, default_value_t = 10_000)]
+    hot: usize,
+    /// Shards [default: one for each processor]
+    #[arg(long, default_value_t = 0, hide_default_value = true)]
+    shards: usize,
+    /// Rate at which latency is measured, in events a second [default: half of the measured
+    /// throughput]
+    #[arg(long)]
+    rate: Option<f64>,
+    #[arg(long, default_value_t = 1)]
+    seed: u64,
+    /// Run a soak test instead: for so many minutes, feed more than can be judged, with malformed
+    /// records. Fails unless all records are counted, back-pressure works and memory stays flat
+    #[arg(long, value_name = "MINUTES", value_parser = minutes)]
+    soak: Option<Duration>,
+    /// Measure what users do instead, as whole processes: a first file of mixed logs, the same with
+    /// a trained bundle, and sending to three nodes
+    #[arg(long, conflicts_with_all = ["soak", "events", "entities", "hot", "shards", "rate"])]
+    jobs: bool,
+    /// With --jobs: another watchfire, such as the last release, to take turns with
+    #[arg(long, value_name = "PROGRAM", requires = "jobs")]
+    beside: Option<PathBuf>,
+    /// With --jobs: how often each is run
+    #[arg(long, default_value = "3", requires = "jobs")]
+    rounds: NonZeroU16,
+    /// With --jobs: hours of the mixed logs; 10 give the README's sample
+    #[arg(long, default_value_t = 10.0, requires = "jobs")]
+    hours: f64,
+    /// With --jobs: also count the instructions of `detect`, by valgrind; takes minutes
+    #[arg(long, requires = "jobs")]
+    instructions: bool,
+}
+
+fn minutes(text: &str) -> Result<Duration, String> {
+    let minutes: f64 = text.parse().map_err(|_| "a number of minutes".to_owned())?;
+    if !(0.1..=10_000.0).contains(&minutes) {
+        return Err("from 0.1 to 10000".to_owned());
+    }
+    Ok(Duration::from_secs_f64(minutes * 60.0))
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    if let Some(lasts) = arguments.soak {
+        return overload(arguments, lasts);
+    }
+    if arguments.jobs {
+        let Arguments { rounds, hours, instructions, seed, .. } = *arguments;
+        let (beside, rounds) = (arguments.beside.as_deref(), rounds.get());
+        jobs::Jobs { beside, rounds, hours, instructions, seed }.run()?;
+        return Ok(ExitCode::SUCCESS);
+    }
+    let load = Load {
+        events: arguments.events,
+        entities: arguments.entities,
+        hot: arguments.hot,
+        seed: arguments.seed,
+        shards: arguments.shards,
+        rate: arguments.rate,
+    };
+    println!("{}", runtime()?.block_on(bench::run(&load))?);
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Time between two lines of progress.
+const TELL_EVERY: Duration = Duration::from_secs(30);
+
+fn overload(arguments: &Arguments, lasts: Duration) -> Result<ExitCode> {
+    let load = Soak {
+        lasts,
+        entities: u32::try_from(arguments.entities)?,
+        hot: u32::try_from(arguments.hot)?,
+        seed: arguments.seed,
+    };
+    let folder = tempfile::tempdir()?;
+    let mut told = Duration::ZERO;
+    let soaked = runtime()?.block_on(soak::run(&load, folder.path(), |look| {
+        if look.at >= told {
+            told = look.at + TELL_EVERY;
+            eprintln!(
+                "{:5.0} s  {:12} events  held back {:9} times  {:6.0} MiB",
+                look.at.as_secs_f64(),
+                look.events,
+                look.held_back,
+                look.memory
+            );
+        }
+    }))?;
+    println!("{soaked}");
+    let problems = soaked.problems();
+    for problem in &problems {
+        println!("failed: {problem}");
+    }
+    Ok(if problems.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(exit::FAILED) })
+}

@@ -1,0 +1,135 @@
+//! `watchfire ca invite`: invites one node with a token, from the machine with the authority.
+
+use super::{Folder, NO_AUTHORITY};
+use crate::prompt::{Printed, say};
+use admin::adapters::cluster_files::operator_config;
+use admin::adapters::joining::Invite;
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use host::files::read;
+use node::bootstrap::Identity;
+use serde_json::json;
+use std::process::ExitCode;
+use std::time::Duration;
+use tokio::time::timeout;
+
+/// The longest that a token may be valid.
+const LONGEST: Duration = Duration::from_secs(24 * 3600);
+
+pub const AFTER: &str = "\
+Prints a token and waits until the new node has used it. The token works once and expires. Whoever
+has it becomes that node: hand it over like a password. It holds this machine's address and the hash
+of the authority's certificate, so that the new node trusts no other. The new node makes its own
+key, which never leaves it, and gets a certificate for the name and region given here.
+
+Examples:
+  watchfire ca invite eu-4 --region eu --seeds eu-1.example.net:7800,us-1.example.net:7800
+  watchfire ca invite eu-4 --region eu --folder watchfire-cluster    to a cluster of `watchfire up`
+
+Exit codes: 0 the node has its certificate, 1 the token expired or somebody tried wrong tokens.";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Name of the new node: lower-case letters, digits and hyphens
+    name: String,
+    /// Region of the new node
+    #[arg(long)]
+    region: String,
+    /// Addresses of some nodes of the cluster, separated by commas [default: those of operator.toml
+    /// in the authority's folder]
+    #[arg(long, value_delimiter = ',', value_name = "ADDRESS")]
+    seeds: Vec<String>,
+    /// Make the new node a voter; a cluster has three or five, in different regions
+    #[arg(long)]
+    votes: bool,
+    /// Timeouts of consensus, the same on all nodes of the cluster: lan, wan80 or wan150
+    #[arg(long, default_value = "lan")]
+    profile: String,
+    /// Address on which this machine listens for the new node
+    #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7799")]
+    listen: String,
+    /// Address at which the new node reaches this machine [default: the one used towards the first
+    /// seed]
+    #[arg(long, value_name = "ADDRESS")]
+    advertise: Option<String>,
+    /// How long the token is valid, such as 90s, 15m or 2h; a day at most
+    #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = time)]
+    within: Duration,
+    /// Days until the certificate expires
+    #[arg(long, value_name = "DAYS", default_value_t = 90)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=3650))]
+    days: u64,
+    #[command(flatten)]
+    folder: Folder,
+    #[command(flatten)]
+    printed: Printed,
+}
+
+fn time(text: &str) -> Result<Duration, String> {
+    let bad = || format!("{text:?} is not a duration such as 90s, 15m or 2h");
+    let unit = text.chars().last().ok_or_else(bad)?;
+    let number: u64 = text[..text.len() - unit.len_utf8()].parse().map_err(|_| bad())?;
+    let seconds = match unit {
+        's' => Some(number),
+        'm' => number.checked_mul(60),
+        'h' => number.checked_mul(3_600),
+        _ => return Err(bad()),
+    };
+    let time = seconds.map(Duration::from_secs).filter(|t| !t.is_zero() && *t <= LONGEST);
+    time.ok_or_else(|| "it must be more than 0 and at most a day".to_owned())
+}
+
+pub fn run(a: &Arguments) -> Result<ExitCode> {
+    let folder = &a.folder.path;
+    let cluster = read(&folder.join("cluster")).context(NO_AUTHORITY)?;
+    if a.name == "ca" {
+        bail!("the name \"ca\" is reserved for the authority's files");
+    }
+    let seeds = if a.seeds.is_empty() {
+        let known = operator_config(&folder.join("operator.toml"));
+        known.context("give the addresses of some nodes with --seeds")?.nodes
+    } else {
+        a.seeds.clone()
+    };
+    let invite = Invite {
+        authorities: read(&folder.join("ca.pem")).context(NO_AUTHORITY)?,
+        authority_key: read(&folder.join("ca.key")).context(NO_AUTHORITY)?,
+        identity: Identity::node(cluster.trim(), &a.region, &a.name)?,
+        life: Duration::from_secs(a.days * 24 * 3_600),
+        seeds,
+        votes: a.votes,
+        profile: a.profile.clone(),
+        listen: a.listen.clone(),
+        advertise: a.advertise.clone(),
+        within: a.within,
+    };
+    crate::runtime()?.block_on(async {
+        let open = invite.open().await?;
+        let (seconds, address) = (a.within.as_secs(), open.token.address.to_string());
+        let token = open.token.to_string();
+        let value = json!({ "token": token, "address": address, "seconds": seconds });
+        say(a.printed.output, &value, || {
+            format!(
+                "Run this once on the new machine, within {seconds} seconds:\n\n  \
+                 watchfire join {token}\n\nIt has to reach {address}. Waiting for {}; Ctrl-C \
+                 cancels the invitation.",
+                a.name
+            )
+        })?;
+        let used = tokio::select! {
+            used = timeout(a.within, open.until_used()) => used,
+            stopped = crate::commands::detect::stop_signal() => {
+                stopped?;
+                bail!("interrupted; the token is no longer valid");
+            }
+        };
+        used.with_context(|| format!("the token expired: {} did not come in time", a.name))??;
+        say(
+            a.printed.output,
+            &json!({ "done": format!("{} has its certificate", a.name) }),
+            || format!("{} has its certificate. It joins when it starts.", a.name),
+        )?;
+        Ok(ExitCode::SUCCESS)
+    })
+}

@@ -1,0 +1,63 @@
+//! Barred names: no node accepts their certificates, although they are still valid.
+
+use super::show_outcome;
+use crate::prompt::{Common, Output, print_json};
+use anyhow::Result;
+use clap::Args;
+use serde_json::json;
+use std::process::ExitCode;
+
+pub const AFTER: &str = "\
+A certificate is valid until it expires. Bar its name to revoke access earlier: every node that has
+learned of the bar ignores the name, on open connections too, and no node can join under it. A
+barred node stays a member; `watchfire cluster remove NAME --bar` removes it as well. To restore a
+node, issue a new certificate and key, unbar the name, delete the node's state folder and start it:
+it joins as a new node.
+
+Examples:
+  watchfire cluster remove us-2 --bar    a stolen machine
+  watchfire cluster bar ann --operator   an operator whose certificate is still valid
+  watchfire cluster bar                  list the barred names
+  watchfire cluster unbar us-2           restore access";
+
+#[derive(Args)]
+pub struct Bar {
+    /// Name to bar, of a member or not [default: list the barred names]
+    name: Option<String>,
+    /// The name is an operator's, not a node's
+    #[arg(long, requires = "name")]
+    operator: bool,
+    #[command(flatten)]
+    common: Common,
+}
+
+#[derive(Args)]
+pub struct Unbar {
+    /// The barred name
+    name: String,
+    /// The name is an operator's, not a node's
+    #[arg(long)]
+    operator: bool,
+    #[command(flatten)]
+    common: Common,
+}
+
+pub async fn bar(it: &Bar) -> Result<ExitCode> {
+    let cluster = it.common.open()?;
+    if let Some(name) = &it.name {
+        return show_outcome(&it.common, cluster.bar(name, it.operator, true).await?);
+    }
+    let barred = cluster.barred().await?;
+    if it.common.output == Output::Json {
+        print_json(&json!(barred))?;
+    } else {
+        barred.nodes.iter().for_each(|name| println!("{name}"));
+        barred.operators.iter().for_each(|name| println!("{name} (operator)"));
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+pub async fn unbar(it: &Unbar) -> Result<ExitCode> {
+    let done = it.common.open()?.bar(&it.name, it.operator, false).await?;
+    show_outcome(&it.common, done)
+}

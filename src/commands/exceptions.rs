@@ -1,0 +1,297 @@
+//! `watchfire exceptions`: what is known and not to be reported.
+
+use crate::commands::threats::findings;
+use crate::paths;
+use crate::prompt::{Output, Printed, print, say};
+use admin::{Effect, Excepted, Findings, now};
+use anyhow::{Context, Result};
+use clap::{Args, Subcommand};
+use detection::rules::RuleSet;
+use pipeline::findings::parse_finding_id;
+use serde_json::json;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use text::{number, plural, time, visible};
+use threat::exception::{Exception, Hidden, MODELS};
+use threat::{Text, Timestamp};
+
+/// What the help ends with.
+const AFTER: &str = "\
+An exception hides findings about a host, an account, an address or a rule, or about what all of the
+given ones hold for. What it does not name is still reported, and what it hides is counted: see the
+summary of `detect` and `exceptions list`. It ends after 30 days unless told otherwise. Models do
+not learn from what is hidden.
+
+Examples:
+  watchfire exceptions add --finding 3f2a9c          propose the narrowest one for a finding
+  watchfire exceptions add --finding 3f2a9c --reason \"backup server\"    add it
+  watchfire exceptions add --host 10.0.0.5 --rule \"Port range of one host swept\" --reason scanner
+  watchfire exceptions add --address 198.51.100.0/24 --reason pentest --for 8w
+  watchfire exceptions list
+  watchfire exceptions remove 5d0c
+  watchfire exceptions list --cluster watchfire-cluster/operator.toml    those of a cluster";
+
+/// For how long an exception holds unless told otherwise: until somebody looks at it again.
+const USUAL: &str = "30d";
+
+/// Findings that are shown of those that an exception would have hidden.
+const SHOWN: usize = 5;
+
+#[derive(Subcommand)]
+#[command(after_help = AFTER)]
+pub enum Exceptions {
+    /// Hide findings about a host, account, address or rule for some time
+    Add(Box<Add>),
+    /// List exceptions, with what each has hidden and when it ends
+    List(Place),
+    /// Remove an exception: what it hid is reported from now on
+    Remove(Remove),
+}
+
+/// Which exceptions are meant: those of `detect`, or those of a cluster.
+#[derive(Args)]
+pub struct Place {
+    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    #[arg(long, value_name = "DIR")]
+    state: Option<PathBuf>,
+    /// Exceptions of a cluster, given by the operator's configuration: all nodes apply them
+    #[arg(long, value_name = "FILE", conflicts_with = "state")]
+    cluster: Option<PathBuf>,
+    #[command(flatten)]
+    printed: Printed,
+}
+
+impl Place {
+    async fn open(&self) -> Result<Findings> {
+        match &self.cluster {
+            Some(_) => findings(self.cluster.as_deref(), None).await,
+            // There may be exceptions before the first run.
+            None => Findings::in_state(&paths::state(self.state.clone()))
+                .context("exceptions are read and changed while no `detect` uses the state"),
+        }
+    }
+}
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Add {
+    /// Host that findings are about: a name, an address or a network
+    #[arg(long, value_name = "HOST")]
+    host: Option<Text>,
+    /// Account of the events
+    #[arg(long, value_name = "NAME")]
+    account: Option<Text>,
+    /// Address or network at either end of the events
+    #[arg(long, value_name = "ADDRESS")]
+    address: Option<Text>,
+    /// Title or id of a rule; `models` is the vote of the models. Repeat it for several
+    #[arg(long, value_name = "RULE")]
+    rule: Vec<Text>,
+    /// Propose the narrowest exception that would have hidden this finding; with --reason, add it
+    #[arg(long, value_name = "ID", conflicts_with_all = ["host", "account", "address", "rule"])]
+    finding: Option<String>,
+    /// Why this need not be reported
+    #[arg(long, value_name = "TEXT", required_unless_present = "finding")]
+    reason: Option<Text>,
+    /// How long it holds, in hours, days or weeks: 12h, 30d, 8w
+    #[arg(long = "for", value_name = "TIME", default_value = USUAL, value_parser = length)]
+    length: f64,
+    /// Last day, or first moment after it, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
+    #[arg(long, value_name = "DATE", value_parser = date)]
+    until: Option<Timestamp>,
+    #[command(flatten)]
+    place: Place,
+}
+
+#[derive(Args)]
+pub struct Remove {
+    /// Id of the exception, or its first digits
+    #[arg(value_name = "ID")]
+    id: String,
+    #[command(flatten)]
+    place: Place,
+}
+
+/// Seconds of `12h`, `30d` or `8w`.
+fn length(text: &str) -> Result<f64, String> {
+    let wrong = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
+    let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(wrong)?;
+    let count: u32 = count.parse().map_err(|_| wrong())?;
+    let hours = match unit {
+        "h" => 1.0,
+        "d" => 24.0,
+        "w" => 7.0 * 24.0,
+        _ => return Err(wrong()),
+    };
+    Ok(f64::from(count) * hours * 3_600.0)
+}
+
+/// A moment; a day holds to its end.
+fn date(text: &str) -> Result<Timestamp, String> {
+    let day = text.len() == "2026-03-01".len();
+    let time = indicators::time::parse(text);
+    let time = time.ok_or("a day such as 2026-03-01, or a time such as 2026-03-01T12:00:00Z")?;
+    Ok(if day { time.plus_secs(24.0 * 3_600.0) } else { time })
+}
+
+pub fn run(what: &Exceptions) -> Result<ExitCode> {
+    crate::runtime()?.block_on(async {
+        match what {
+            Exceptions::Add(it) => add(it).await?,
+            Exceptions::List(place) => list(place).await?,
+            Exceptions::Remove(it) => {
+                let gone = it.place.open().await?.unexcept(&it.id).await?;
+                let (id, scope) = (gone.id().to_string(), gone.scope());
+                let words = || format!("exception {id} ({}) is removed", visible(&scope));
+                say(it.place.printed.output, &json!({ "removed": id, "scope": scope }), words)?;
+            }
+        }
+        Ok(ExitCode::SUCCESS)
+    })
+}
+
+/// Adds the narrowest exception for a finding that is right and harmless.
+pub async fn expect(finding: &str, state: Option<PathBuf>, cluster: Option<PathBuf>) -> Result<()> {
+    let place = Place { state, cluster, printed: Printed { output: Output::Text } };
+    let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED.into()));
+    let length = length(USUAL).map_err(anyhow::Error::msg)?;
+    let (host, account, address, rule, until) = Default::default();
+    add(&Add { host, account, address, rule, finding, reason, length, until, place }).await
+}
+
+async fn add(it: &Add) -> Result<()> {
+    let findings = it.place.open().await?;
+    let found = match &it.finding {
+        Some(id) => Some(findings.threat(&parse_finding_id(id)?).await?.1),
+        None => None,
+    };
+    let added = now();
+    let named = match &found {
+        Some(record) => findings.exception_for(record)?,
+        None => Exception {
+            host: it.host.clone(),
+            account: it.account.clone(),
+            address: it.address.clone(),
+            rules: it.rule.iter().cloned().collect(),
+            ..Exception::default()
+        },
+    };
+    let exception = Exception {
+        reason: it.reason.clone().unwrap_or_default(),
+        by: std::env::var("USER").unwrap_or_default().into(),
+        added,
+        until: it.until.unwrap_or_else(|| added.plus_secs(it.length)),
+        ..named
+    };
+    let effect = findings.would_hide(&with_titles(&exception)).await?;
+    let (id, scope) = (exception.id().to_string(), exception.scope());
+    let proposal = it.reason.is_none();
+    if !proposal {
+        findings.except(exception.clone()).await?;
+        unknown_rules(&findings, &exception).await?;
+    }
+    let what = if proposal { "proposed" } else { "added" };
+    let told = json!({
+        what: id,
+        "exception": exception,
+        "would_have_hidden": effect.hidden.iter().map(|t| t.id.to_string()).collect::<Vec<_>>(),
+        "of_findings": effect.of,
+    });
+    say(it.place.printed.output, &told, || {
+        let until = time(exception.until);
+        let mut text = format!("{what}: {}\n  until {until}, id {id}\n", visible(&scope));
+        text += &words(&effect);
+        if let (true, Some(finding)) = (proposal, &it.finding) {
+            let place = it.place.cluster.as_ref().map(|c| format!(" --cluster {}", c.display()));
+            let place = place.unwrap_or_default();
+            text += &format!(
+                "to add it: watchfire exceptions add --finding {finding} --reason TEXT{place}\n"
+            );
+        }
+        text.trim_end().to_owned()
+    })
+}
+
+/// What it would have hidden, in words.
+fn words(effect: &Effect) -> String {
+    let (hidden, of) = (effect.hidden.len(), plural(effect.of, "finding", "findings"));
+    let mut text = format!("  would have hidden {} of the last {of}\n", number(hidden as u64));
+    for threat in effect.hidden.iter().take(SHOWN) {
+        let (id, at) = (threat.id.to_string(), time(threat.last_seen));
+        let who = visible(&threat.entity.to_string());
+        text += &format!("    {id:.12}  {at}  {}: {who}\n", threat.class.title());
+    }
+    if hidden > SHOWN {
+        text += &format!("    and {} more\n", number((hidden - SHOWN) as u64));
+    }
+    text
+}
+
+/// Findings name rules by their titles: an exception by ids is compared with those.
+fn with_titles(exception: &Exception) -> Exception {
+    let (shipped, _) = RuleSet::load(true, &[]);
+    let mut with = exception.clone();
+    let named = |id: &str| exception.rules.iter().any(|rule| rule.eq_ignore_ascii_case(id));
+    with.rules.extend(shipped.rules().filter(|r| named(r.id)).map(|r| r.title.into()));
+    with
+}
+
+/// Says which rules nobody knows: a name with a typing error hides nothing.
+async fn unknown_rules(findings: &Findings, exception: &Exception) -> Result<()> {
+    let (shipped, _) = RuleSet::load(true, &[]);
+    for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {
+        let is = |name: &str| name.eq_ignore_ascii_case(rule);
+        let mut known = shipped.rules().any(|r| is(r.id) || is(r.title));
+        if !known {
+            let anywhere =
+                Exception { until: Timestamp::from_micros(i64::MAX), ..Default::default() };
+            let all = findings.would_hide(&anywhere).await?.hidden;
+            known = all.iter().any(|threat| threat.rules.kept.keys().any(|title| is(title)));
+        }
+        if !known {
+            eprintln!(
+                "watchfire: no shipped rule and no finding has a rule {rule:?}: check its name"
+            );
+        }
+    }
+    Ok(())
+}
+
+async fn list(place: &Place) -> Result<()> {
+    let (all, missing) = place.open().await?.exceptions().await?;
+    for (node, why) in &missing {
+        eprintln!("watchfire: what {node} hid is not counted: {why}");
+    }
+    if place.printed.output == Output::Json {
+        return crate::prompt::print_json(&json!({ "exceptions": all, "missing": missing }));
+    }
+    if all.is_empty() {
+        return print("no exceptions; `watchfire exceptions add --help` shows how to add one\n");
+    }
+    print(&all.iter().map(line).collect::<String>())
+}
+
+fn line(one: &Excepted) -> String {
+    let Excepted { id, scope, exception, is_over, hidden } = one;
+    let Hidden { verdicts, partly, last } = *hidden;
+    let ends = if *is_over { "ended" } else { "until" };
+    let done = match (verdicts, partly) {
+        (0, 0) => "has hidden nothing yet".to_owned(),
+        (all, 0) => format!("has hidden {}", plural(all, "verdict", "verdicts")),
+        (all, partly) => format!(
+            "has hidden {} and part of {}",
+            plural(all, "verdict", "verdicts"),
+            number(partly)
+        ),
+    };
+    let last =
+        if verdicts + partly > 0 { format!(", last at {}", time(last)) } else { String::new() };
+    let by = if exception.by.is_empty() { String::new() } else { format!(", by {}", exception.by) };
+    format!(
+        "{id}  {}\n  {}{}\n  {ends} {}; {done}{last}\n",
+        visible(scope),
+        visible(&exception.reason),
+        visible(&by),
+        time(exception.until)
+    )
+}

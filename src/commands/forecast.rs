@@ -1,0 +1,359 @@
+//! `watchfire forecast`: forecasts of tables of time series or of a cluster's threats, and their
+//! backtests.
+
+mod shown;
+mod threats;
+
+use ::forecast::backtest::{Line, Origins};
+use ::forecast::series::{Duplicates, Gaps, Negatives, NotANumber};
+use ::forecast::windows::score::Scores;
+use ::forecast::windows::{Rule, Threshold};
+use ::forecast::{Grid, Settings, Treatment};
+use anyhow::{Context, Result, bail};
+use clap::ValueEnum;
+use host::{ByteSource, Place};
+use indicatif::{ProgressBar, ProgressStyle};
+use report::forecasting::table::{self, Window};
+use report::forecasting::{Backtested, Request, header, make, percent, rows};
+use report::forecasts::{SHOWN, page, short};
+use std::fs::File;
+use std::io::{BufReader, BufWriter, IsTerminal as _, Write};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use text::visible;
+
+/// What the help ends with.
+const AFTER: &str = "\
+The table has a header with the columns series, t and value, and optionally origin, if a series is
+to be forecast from several points. t is a UTC time or a number of steps. The forecast starts after
+the last row of each series (and origin). It needs at least two days of history; with two weeks it
+is fully validated.
+
+By default rows are counts of events: steps without a row are 0, rows of the same step are added,
+and negative or missing values are refused with their line.
+
+The output has a line for each step: series,origin,t,mean,lo80,hi80,lo95,hi95. A step is critical
+when the upper bound of its 80% interval exceeds --above, or --times the median of that hour over
+the last four weeks. Critical steps close to one another are reported as one window, with the
+probability that any of them exceeds the threshold. A backtest also measures how accurate these
+windows were, compared with repeating the same hours of the week before.
+
+With --threats there is no table: the nodes of a cluster count what they judge by hour, and forecast
+events, attacks (events judged to be threats) and new threats for three days, for all regions
+together and for each, by class and by source. Any node answers with what it knows; --state uses the
+counts of `watchfire detect` instead.
+
+Examples:
+  watchfire forecast --threats                           threats of a cluster, and capacity needs
+  watchfire forecast --threats --region eu --class brute_force
+  watchfire forecast --input hourly.csv --horizon 72
+  watchfire forecast --input hourly.csv --horizon 48 --output next.csv --report next.html
+  watchfire forecast --backtest hourly.csv --horizon 72 --origins 20";
+
+#[derive(clap::Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Table to forecast: series,[origin],t,value; `-` is standard input
+    #[arg(long, value_name = "CSV", required_unless_present_any = ["backtest", "threats"])]
+    input: Option<PathBuf>,
+    /// Backtest: measure forecasts from past points of this table, compared with simple methods
+    #[arg(long, value_name = "CSV", conflicts_with_all = ["input", "output", "report"])]
+    backtest: Option<PathBuf>,
+    /// Number of origins of the backtest, a day apart, the latest one horizon before the end
+    #[arg(long, default_value_t = 8, value_name = "N", requires = "backtest")]
+    origins: usize,
+    #[command(flatten)]
+    seen: threats::Seen,
+    /// Number of steps to forecast
+    #[arg(long, default_value_t = 72, value_name = "N")]
+    horizon: usize,
+    /// Levels of the prediction intervals, in percent
+    #[arg(long, default_value = "80,95", value_delimiter = ',', value_name = "PERCENT")]
+    levels: Vec<f64>,
+    /// Length of a step, such as 15m, 1h or 1d
+    #[arg(long, default_value = "1h", value_name = "TIME")]
+    step: String,
+    /// Output file for the forecasts; `-` is standard output
+    #[arg(long, value_name = "CSV")]
+    output: Option<PathBuf>,
+    /// Write an HTML report with history, forecasts, intervals and past forecasts
+    #[arg(long, value_name = "HTML")]
+    report: Option<PathBuf>,
+    /// Threshold above which a step is critical
+    #[arg(long, value_name = "VALUE", conflicts_with = "times")]
+    above: Option<f64>,
+    /// Threshold as a multiple of the usual value of that hour
+    #[arg(long, default_value_t = 3.0, value_name = "FACTOR")]
+    times: f64,
+    /// Meaning of steps without a row
+    #[arg(long, value_enum, default_value_t = GapsAre::Zero)]
+    gaps: GapsAre,
+    /// Treatment of several rows for one step
+    #[arg(long, value_enum, default_value_t = DuplicatesAre::Sum)]
+    duplicates: DuplicatesAre,
+    /// Treatment of negative values
+    #[arg(long, value_enum, default_value_t = NegativesAre::Refused)]
+    negatives: NegativesAre,
+    /// Treatment of rows without a value, or with NaN
+    #[arg(long, value_enum, default_value_t = MissingAre::Refused)]
+    missing: MissingAre,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum GapsAre {
+    /// Nothing happened
+    Zero,
+    /// Not observed
+    Unknown,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum DuplicatesAre {
+    /// Add them
+    Sum,
+    /// Use their mean
+    Mean,
+    /// Use the largest
+    Largest,
+    /// Report an error
+    Refused,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum NegativesAre {
+    /// Report an error
+    Refused,
+    /// Use 0 instead
+    Zero,
+    /// Keep them
+    Kept,
+}
+
+#[derive(Clone, Copy, ValueEnum)]
+enum MissingAre {
+    /// Report an error
+    Refused,
+    /// Not observed
+    Gaps,
+}
+
+impl Arguments {
+    fn request(&self) -> Result<Request> {
+        let levels = self.levels.iter().map(|level| level / 100.0).collect();
+        let threshold = self.above.map_or(Threshold::TimesUsual(self.times), Threshold::Value);
+        if !(self.times.is_finite() && self.times > 0.0) {
+            bail!("--times {}: it must be above 0", self.times);
+        }
+        Ok(Request {
+            grid: Grid::of_step(step(&self.step)?)
+                .with_context(|| format!("--step {}", self.step))?,
+            treatment: Treatment {
+                gaps: match self.gaps {
+                    GapsAre::Zero => Gaps::Zero,
+                    GapsAre::Unknown => Gaps::Unknown,
+                },
+                duplicates: match self.duplicates {
+                    DuplicatesAre::Sum => Duplicates::Sum,
+                    DuplicatesAre::Mean => Duplicates::Mean,
+                    DuplicatesAre::Largest => Duplicates::Largest,
+                    DuplicatesAre::Refused => Duplicates::Refuse,
+                },
+                negatives: match self.negatives {
+                    NegativesAre::Refused => Negatives::Refuse,
+                    NegativesAre::Zero => Negatives::Zero,
+                    NegativesAre::Kept => Negatives::Keep,
+                },
+                not_a_number: match self.missing {
+                    MissingAre::Refused => NotANumber::Refuse,
+                    MissingAre::Gaps => NotANumber::Missing,
+                },
+            },
+            settings: Settings { horizon: self.horizon, levels },
+            rule: Rule { threshold, ..Rule::default() },
+            past: self.report.is_some(),
+        })
+    }
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let request = arguments.request()?;
+    if arguments.seen.threats {
+        return threats::run(arguments, &request.rule);
+    }
+    let bar = progress();
+    if let Some(path) = &arguments.backtest {
+        let windows = read(path, request.grid, &bar)?;
+        return measure(arguments, &request, &windows, &bar);
+    }
+    let Some(input) = &arguments.input else { bail!("--input is missing") };
+    let windows = read(input, request.grid, &bar)?;
+    let all = windows.len();
+    let mut output = arguments.output.as_deref().map(create).transpose()?;
+    let shows = arguments.output.is_none();
+    if let Some(output) = &mut output {
+        output.write_all(header(&request.settings.levels).as_bytes())?;
+    }
+    bar.set_length(all as u64);
+    bar.set_message("forecasting");
+    let mut kept = Vec::new();
+    let (mut critical, mut weak) = (0, 0);
+    for window in windows {
+        let made = make(window, &request).with_context(|| input.display().to_string())?;
+        bar.inc(1);
+        critical += made.critical.len();
+        weak += usize::from(made.forecast.weak);
+        if let Some(output) = &mut output {
+            output.write_all(rows(&made, request.grid).as_bytes())?;
+        }
+        if kept.len() < SHOWN {
+            kept.push(made);
+        }
+    }
+    bar.finish_and_clear();
+    if let Some(mut output) = output {
+        output.flush()?;
+    }
+    if let Some(path) = &arguments.report {
+        let text = page(&kept, all, &input.display().to_string(), &[]);
+        std::fs::write(path, text).with_context(|| path.display().to_string())?;
+    }
+    if shows {
+        shown::show(&kept, all)?;
+    } else {
+        eprintln!("{all} series forecast, {critical} critical windows, {weak} weak");
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// A length of time such as 15m, in seconds.
+fn step(text: &str) -> Result<u32> {
+    let wrong = || format!("--step {text}: a number and s, m, h or d, such as 15m");
+    let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
+    let unit = match unit {
+        "s" => 1,
+        "m" => 60,
+        "h" => 3_600,
+        "d" => 86_400,
+        _ => bail!(wrong()),
+    };
+    let number: u32 = number.parse().with_context(wrong)?;
+    number.checked_mul(unit).with_context(wrong)
+}
+
+fn progress() -> ProgressBar {
+    if !std::io::stderr().is_terminal() {
+        return ProgressBar::hidden();
+    }
+    let style = ProgressStyle::with_template("{spinner} {msg} {pos}/{len} {elapsed}");
+    ProgressBar::no_length().with_style(style.unwrap_or_else(|_| ProgressStyle::default_bar()))
+}
+
+fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<Window>> {
+    bar.set_message("rows read");
+    let told = |rows: usize| bar.set_position(rows as u64);
+    let place = if path == Path::new("-") { Place::Stdin } else { Place::File(path.to_owned()) };
+    // However it was saved: packed, in UTF-16, with the line ends of another system.
+    let mut text = ByteSource::open(&place)?;
+    let read = table::read(BufReader::new(&mut text), grid, told);
+    bar.set_position(0);
+    for problem in text.problems() {
+        eprintln!("watchfire: {place}: {problem}");
+    }
+    read.with_context(|| path.display().to_string())
+}
+
+fn create(path: &Path) -> Result<Box<dyn Write>> {
+    if path == Path::new("-") {
+        return Ok(Box::new(BufWriter::new(std::io::stdout())));
+    }
+    let file = File::create(path).with_context(|| path.display().to_string())?;
+    Ok(Box::new(BufWriter::new(file)))
+}
+
+/// Backtests: forecasts from past origins, and their errors.
+fn measure(
+    arguments: &Arguments,
+    request: &Request,
+    windows: &[Window],
+    bar: &ProgressBar,
+) -> Result<ExitCode> {
+    bar.set_length(windows.len() as u64);
+    bar.set_message("backtesting");
+    let day = request.grid.seasons().short;
+    let origins = Origins { count: arguments.origins, every: day };
+    // After each day, and at the end.
+    let mut horizons: Vec<usize> =
+        (1..).map(|d| d * day).take_while(|steps| *steps < arguments.horizon).collect();
+    horizons.push(arguments.horizon);
+    let mut all = Backtested::default();
+    for window in windows {
+        all.add(window, request, origins, &horizons)?;
+        bar.inc(1);
+    }
+    bar.finish_and_clear();
+    let mut out = std::io::stdout().lock();
+    writeln!(out, "{} forecasts of {} series, a day apart", all.windows, all.series)?;
+    if !all.short.is_empty() {
+        let names = all.short.iter().take(5).map(|n| visible(n)).collect::<Vec<_>>().join(", ");
+        writeln!(out, "too short: {} ({names})", all.short.len())?;
+    }
+    if all.series == 0 {
+        bail!("no series is long enough: {} steps and two days are needed", arguments.horizon);
+    }
+    write!(out, "{:>8} {:<16} {:>10} {:>7} {:>7}", "steps", "method", "MAE", "MASE", "sMAPE")?;
+    for level in &request.settings.levels {
+        write!(out, " {:>7} {:>7}", format!("in {}%", percent(*level)), "MSIS")?;
+    }
+    writeln!(out)?;
+    let lines = all.lines();
+    for at in 0..horizons.len() {
+        for line in &lines {
+            print_measures(&mut out, line, at)?;
+        }
+    }
+    critical(&mut out, &all.critical(), request.grid)?;
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Accuracy of critical windows.
+fn critical(out: &mut impl Write, scores: &Scores, grid: Grid) -> Result<()> {
+    writeln!(
+        out,
+        "\n{:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
+        "critical", "right/said", "found/all", "F1", "lead", "steps P / R / F1"
+    )?;
+    let share = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.2}"));
+    for (name, tally) in [("forecast", &scores.forecast), ("last season", &scores.last_season)] {
+        let hours = f64::from(grid.step_secs()) / 3_600.0;
+        let lead = tally.median_lead().map(|steps| format!("{:.0} h", steps * hours));
+        let of = [tally.step_precision(), tally.step_recall(), tally.step_f1()];
+        writeln!(
+            out,
+            "{name:<12} {:>11} {:>11} {:>6} {:>8} {:>16}",
+            format!("{}/{}", tally.windows_right, tally.windows),
+            format!("{}/{}", tally.episodes_found, tally.episodes),
+            share(tally.f1()),
+            lead.unwrap_or_else(|| "-".into()),
+            of.map(share).join(" / ")
+        )?;
+    }
+    Ok(())
+}
+
+fn print_measures(out: &mut impl Write, line: &Line, at: usize) -> Result<()> {
+    let Some(measures) = line.measures.get(at) else { return Ok(()) };
+    let or_none = |value: Option<f64>| value.map_or("-".into(), |v| format!("{v:.3}"));
+    write!(
+        out,
+        "{:>8} {:<16} {:>10} {:>7} {:>6.2}%",
+        measures.horizon,
+        line.name,
+        short(measures.mae),
+        or_none(measures.mase),
+        measures.smape
+    )?;
+    for interval in &measures.intervals {
+        write!(out, " {:>6.1}% {:>7}", interval.coverage * 100.0, or_none(interval.msis))?;
+    }
+    Ok(writeln!(out)?)
+}

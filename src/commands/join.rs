@@ -1,0 +1,78 @@
+//! `watchfire join`: joins this machine to a cluster with a token.
+
+use crate::prompt::{Printed, say};
+use admin::adapters::joining::{Join, join};
+use anyhow::Result;
+use clap::Args;
+use serde_json::json;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// What the help ends with.
+const AFTER: &str = "\
+`watchfire ca invite NAME --region REGION`, run where the cluster's certificate authority is, prints
+the token. This command makes a private key, gets a certificate for it, writes the node's folder
+(ca.pem, NAME.pem, NAME.key, node.toml) and runs the node. Later, start the node with
+`watchfire node --config DIR/node.toml`; you can edit that file.
+
+If the token or the inviting machine cannot be verified, nothing is written.
+
+Examples:
+  watchfire join TOKEN                                          listen on port 7800
+  watchfire join TOKEN --folder /etc/watchfire --data /var/lib/watchfire --prepare
+                                                                for a service that runs the node
+  watchfire join TOKEN --advertise eu-4.example.net:7800
+
+Exit codes: as `watchfire node`; also 1 if the token was not accepted.";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// The token printed by `watchfire ca invite`
+    token: String,
+    /// Folder of the node
+    #[arg(long, value_name = "DIR", default_value = "watchfire-node")]
+    folder: PathBuf,
+    /// Folder for its state [default: --folder]
+    #[arg(long, value_name = "DIR")]
+    data: Option<PathBuf>,
+    /// Address on which the node listens
+    #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7800")]
+    listen: String,
+    /// Address at which other nodes reach it [default: the listening address, or if that is a
+    /// wildcard, the address used towards the inviting machine]
+    #[arg(long, value_name = "ADDRESS")]
+    advertise: Option<String>,
+    /// Only write the folder, without running the node
+    #[arg(long)]
+    prepare: bool,
+    /// End when standard input does, as whoever started it ends
+    #[arg(long, hide = true)]
+    while_stdin: bool,
+    #[command(flatten)]
+    printed: Printed,
+}
+
+pub fn run(a: &Arguments) -> Result<ExitCode> {
+    let to = Join {
+        folder: a.folder.clone(),
+        data: a.data.clone().unwrap_or_default(),
+        listen: a.listen.clone(),
+        advertise: a.advertise.clone(),
+    };
+    let joined = crate::runtime()?.block_on(join(&a.token, &to))?;
+    let config = joined.config;
+    let (file, identity) = (config.display().to_string(), joined.identity.to_string());
+    let next = a.prepare.then(|| format!("watchfire node --config {file}"));
+    let value = json!({
+        "config": file, "identity": identity, "address": joined.address, "next": next,
+    });
+    say(a.printed.output, &value, || {
+        let next = next.map(|next| format!("\nnext: {next}")).unwrap_or_default();
+        format!("{file}: {identity}, reached at {}{next}", joined.address)
+    })?;
+    if a.prepare {
+        return Ok(ExitCode::SUCCESS);
+    }
+    super::node::run(&super::node::Arguments::of(config, a.while_stdin))
+}

@@ -1,0 +1,169 @@
+//! `watchfire label`: an analyst's label of a finding, and its effect on models and thresholds.
+
+use crate::commands::threats::findings;
+use crate::prompt::print;
+use admin::Findings;
+use anyhow::{Result, bail};
+use clap::{Args, ValueEnum};
+use detection::calibration::Budget;
+use node::bootstrap::Said;
+use pipeline::findings::parse_finding_id;
+use pipeline::findings::view::classification;
+use pipeline::labels::Change;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use text::{number, time, visible};
+use threat::Classification;
+
+/// What the help ends with.
+const AFTER: &str = "\
+The events of a false positive become benign training data for the Bayes detector, and the threshold
+of their class rises a little, so that events just above it are no longer reported. A true positive
+protects its score: no false positive that scores as high raises the threshold. Every later run with
+this state applies all labels; in a cluster all nodes do within seconds. Findings far above the
+threshold, or reported by rules alone, are reported again.
+
+Examples:
+  watchfire label 3f2a9c fp     a false positive
+  watchfire label 3f2a9c tp     a true positive
+  watchfire label 3f2a9c expected   right, but harmless: an exception hides the like
+  watchfire label 3f2a9c none   remove the label
+  watchfire label --list        list all labels
+  watchfire label 3f2a9c fp --cluster watchfire-cluster/operator.toml   a threat of a cluster";
+
+/// The label of a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum LabelArg {
+    /// A true positive
+    Tp,
+    /// A false positive
+    Fp,
+    /// Right, but harmless: add the narrowest exception for 30 days, and teach no model
+    Expected,
+    /// No label: remove it
+    None,
+}
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Id of the finding, its first six digits or more, or its JSON line
+    #[arg(value_name = "FINDING", required_unless_present = "list")]
+    finding: Option<String>,
+    /// The label
+    #[arg(value_name = "LABEL", required_unless_present = "list")]
+    label: Option<LabelArg>,
+    /// List all labels
+    #[arg(long, conflicts_with_all = ["finding", "label"])]
+    list: bool,
+    /// Budget of false positives for which the effect is shown
+    #[arg(long, default_value = "10/million", value_name = "RATE")]
+    budget: Budget,
+    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    #[arg(long, value_name = "DIR")]
+    state: Option<PathBuf>,
+    /// Label a threat of a cluster, given by the operator's configuration
+    #[arg(long, value_name = "FILE", conflicts_with = "state")]
+    cluster: Option<PathBuf>,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    crate::runtime()?.block_on(async {
+        let findings = findings(arguments.cluster.as_deref(), arguments.state.clone()).await?;
+        match (&arguments.finding, arguments.label) {
+            (Some(finding), Some(label)) => give(findings, finding, label, arguments).await?,
+            _ => list(&findings).await?,
+        }
+        Ok(ExitCode::SUCCESS)
+    })
+}
+
+async fn list(findings: &Findings) -> Result<()> {
+    let mut labelled = findings.labelled().await?;
+    labelled.sort_by_key(|r| (r.handling().and_then(|h| h.classification.stamp()), r.id));
+    let mut text = String::new();
+    for r in &labelled {
+        let at = r.handling().and_then(|h| h.classification.stamp()).unwrap_or_default();
+        let (at, word) = (time(at.wall), classification(r.classification()));
+        let (class, entity) = (r.class.title(), visible(&r.entity.to_string()));
+        text += &format!("{}  {at}  {word:14}  {class}: {entity}\n", r.id);
+    }
+    if labelled.is_empty() {
+        text = "no labels yet: `watchfire label FINDING tp|fp` adds one\n".into();
+    }
+    print(&text)
+}
+
+async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments) -> Result<()> {
+    let (_, record) = findings.threat(&parse_finding_id(finding)?).await?;
+    let (id, before) = (record.id, record.classification());
+    let new = match label {
+        LabelArg::Tp => Some(Classification::TruePositive),
+        LabelArg::Fp => Some(Classification::FalsePositive),
+        LabelArg::Expected => {
+            // A state is open once at a time.
+            drop(findings);
+            return crate::commands::exceptions::expect(
+                finding,
+                it.state.clone(),
+                it.cluster.clone(),
+            )
+            .await;
+        }
+        LabelArg::None if before.is_none() => bail!("finding {id} has no label"),
+        LabelArg::None => None,
+    };
+    let said = Said { classification: Some(new), ..Said::default() };
+    let record = findings.handle(record, &said).await?.record;
+    if new.is_none() {
+        return print(&format!("the label of {id} is removed; models no longer use it\n"));
+    }
+    println!(
+        "{:.8}: {} by {} is a {}",
+        id.to_string(),
+        record.class.title(),
+        visible(&record.entity.to_string()),
+        classification(new)
+    );
+    if let Findings::State(_) = findings {
+        let changes = findings.taught(id, &it.budget)?;
+        changes.iter().for_each(print_change);
+        if changes.is_empty() {
+            println!("  no models judged it yet: the label is kept for later models");
+        }
+    }
+    let all = findings.labelled().await?;
+    let of = |word| number(all.iter().filter(|r| r.classification() == Some(word)).count() as u64);
+    let who = match findings {
+        Findings::State(_) => "later runs with this state use them",
+        Findings::Cluster(..) => "all nodes use them within seconds",
+    };
+    println!(
+        "labels: {} true, {} false positives; {who}",
+        of(Classification::TruePositive),
+        of(Classification::FalsePositive)
+    );
+    Ok(())
+}
+
+fn print_change(change: &Change) {
+    println!("  {}", visible(&change.summary));
+    let judged = |j: Option<(f32, bool)>| match j {
+        Some((score, true)) => format!("a threat ({score:.2})"),
+        Some((score, false)) => format!("benign ({score:.2})"),
+        None => "left to the rules".to_owned(),
+    };
+    println!(
+        "    verdict of the voters on this event alone: {}, with labels {}",
+        judged(change.judged[0]),
+        judged(change.judged[1])
+    );
+    if let [Some(before), Some(after)] = change.bayes {
+        println!("    Bayes: {before:.3} nats, with labels {after:.3}");
+    }
+    let [before, after] = change.threshold;
+    println!(
+        "    threshold of two voters for {} events: {before:.2}, with labels {after:.2}",
+        change.class.name()
+    );
+}

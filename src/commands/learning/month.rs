@@ -1,0 +1,61 @@
+//! `watchfire learning month`: what Watchfire tells on each day of a made-up month.
+
+use crate::prompt::{Output, Printed};
+use anyhow::{Result, anyhow};
+use clap::{Args, value_parser};
+use detection::calibration::Budget;
+use learning::schedule::Schedule;
+use models::retraining::month::{self, Day, Settings};
+use models::retraining::words;
+use serde_json::json;
+use text::{number, plural};
+use traffic::month::DAYS;
+
+#[derive(Args)]
+pub struct Month {
+    /// Seed of the traffic
+    #[arg(long, default_value_t = 1)]
+    seed: u64,
+    /// End after so many days
+    #[arg(long, default_value_t = DAYS)]
+    #[arg(value_parser = value_parser!(u32).range(1..=i64::from(DAYS)))]
+    days: u32,
+    /// Budget of false verdicts
+    #[arg(long, default_value = "10/million", value_name = "RATE")]
+    budget: Budget,
+    /// Give each finding its true label at the end of its day
+    #[arg(long)]
+    labels: bool,
+    /// Learn no more after this day, to compare
+    #[arg(long, default_value_t = DAYS, value_name = "DAY")]
+    until: u32,
+    /// Trials of the tuner in each cycle
+    #[arg(long, default_value_t = 0)]
+    trials: u32,
+    #[command(flatten)]
+    printed: Printed,
+}
+
+pub fn run(it: &Month) -> Result<()> {
+    let Month { seed, days, budget, labels, until, trials, .. } = *it;
+    let schedule = Schedule { trials, ..Schedule::default() };
+    let tell = |day: Day| match it.printed.output {
+        Output::Json => println!("{}", json!(day)),
+        Output::Text => show(&day),
+    };
+    month::run(Settings { seed, days, budget, schedule, labels, until }, tell)
+        .map_err(|it| anyhow!(it))
+}
+
+fn show(it: &Day) {
+    let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][it.day as usize % 7];
+    let wrong = plural(it.false_findings as u64, "false finding", "false findings");
+    let news = it.news.as_ref().map_or_else(String::new, |news| format!("  [{news}]"));
+    println!("day {:2} {weekday}  {} events, {wrong}{news}", it.day, number(it.events));
+    for attack in &it.attacks {
+        println!("  FOUND {attack}");
+    }
+    for (cause, classes) in &it.cycles {
+        classes.iter().for_each(|class| println!("  {}, {}", cause.words(), words::tried(class).0));
+    }
+}

@@ -1,0 +1,161 @@
+//! `watchfire region`: the health of each region, and orders for whole regions.
+
+use crate::prompt::{Common, Output, print, print_json};
+use admin::{MovePlan, Moved, RegionStatus, RegionsStatus};
+use anyhow::Result;
+use clap::{Args, Subcommand};
+use node::bootstrap::Order;
+use serde_json::json;
+use std::collections::BTreeMap;
+use std::process::ExitCode;
+
+/// What the help ends with.
+const AFTER: &str = "\
+Each workload (a part of all entities) has a home region and a failover region. When a majority of
+the voters takes a node or region for failed, others take over automatically; once it is back, its
+workloads return. Use orders for what the nodes cannot know, such as planned maintenance. Orders are
+stored in the control log and stay in effect until `failback`, also when the leader changes.
+
+A node that takes over continues from the owner's last checkpoint, usually up to ten seconds old.
+`status --output json` shows the age of the copies on other nodes as `checkpoint_sent_ms` of each
+node; it is null while a workload of the node has no copy.
+
+Examples:
+  watchfire region status                  health of each region
+  watchfire region drain us --plan         show each move, change nothing
+  watchfire region drain us                empty the region before maintenance
+  watchfire region failback us             end the order: its workloads return
+  watchfire region isolate us              treat it as cut off: its nodes get no leases
+
+Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
+
+#[derive(Subcommand)]
+#[command(after_help = AFTER)]
+pub enum Region {
+    /// Show for each region whether it is serving and durable, its workloads and its last contact
+    Status(Common),
+    /// Drain a region: its nodes hand over their workloads and get no new ones
+    Drain(Change),
+    /// Fail a region over, although its nodes may still answer
+    Failover(Change),
+    /// End the order for a region; its workloads return
+    Failback(Change),
+    /// Isolate a region: fail it over, and grant its nodes no leases
+    Isolate(Change),
+}
+
+#[derive(Args)]
+pub struct Change {
+    /// Name of the region
+    region: String,
+    /// Show each step, and change nothing
+    #[arg(long)]
+    plan: bool,
+    #[command(flatten)]
+    common: Common,
+}
+
+pub fn run(what: &Region) -> Result<ExitCode> {
+    crate::runtime()?.block_on(async {
+        match what {
+            Region::Status(common) => status(common).await,
+            Region::Drain(change) => make(change, Some(Order::Drain)).await,
+            Region::Failover(change) => make(change, Some(Order::Failover)).await,
+            Region::Isolate(change) => make(change, Some(Order::Isolate)).await,
+            Region::Failback(change) => make(change, None).await,
+        }
+    })
+}
+
+fn line(region: &str, it: &RegionStatus) -> String {
+    let light = |on: bool| if on { "yes" } else { "NO" };
+    let heard = match it.heard_ms {
+        Some(ms) => format!("{:.1} s", ms as f64 / 1_000.0),
+        None => "never".into(),
+    };
+    let order = it.order.map_or_else(|| "-".into(), |order| order.to_string());
+    format!(
+        "{region:10} {:8} {:8} {:>5} {:>5} {:>9} {heard:>9}  {order}\n",
+        light(it.serving),
+        light(it.durable),
+        it.home,
+        it.owned,
+        it.unserved.len(),
+    )
+}
+
+async fn status(common: &Common) -> Result<ExitCode> {
+    let status = common.open()?.regions().await?;
+    if common.output == Output::Json {
+        print_json(&json!(status))?;
+    } else {
+        print(&text(&status))?;
+    }
+    let well = status.regions.values().all(|region| region.serving && region.durable);
+    Ok(if well { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+}
+
+fn text(status: &RegionsStatus) -> String {
+    let mut text = format!(
+        "{:10} {:8} {:8} {:>5} {:>5} {:>9} {:>9}  order\n",
+        "region", "serving", "durable", "home", "owns", "unserved", "heard"
+    );
+    text.extend(status.regions.iter().map(|(name, region)| line(name, region)));
+    let leads = if status.leads { "the leader" } else { "which is not the leader" };
+    text += &format!("balance {}; as seen by {}, {leads}\n", status.balance, status.seen_by);
+    for subject in &status.failed_names {
+        text += &format!("{subject} has failed, as a majority agrees\n");
+    }
+    for (workload, reason) in &status.unplaced {
+        text += &format!("workload {workload} cannot be placed: {reason}\n");
+    }
+    text + &unreachable(&status.unreachable)
+}
+
+/// A line for each unreachable node.
+pub fn unreachable(all: &BTreeMap<String, String>) -> String {
+    all.iter().map(|(name, why)| format!("{name} unreachable: {why}\n")).collect()
+}
+
+async fn make(change: &Change, order: Option<Order>) -> Result<ExitCode> {
+    let cluster = change.common.open()?;
+    if change.plan {
+        return show_plan(change.common.output, &cluster.plan_order(&change.region, order).await?);
+    }
+    let moved = cluster.order(&change.region, order).await?;
+    let code = show_moved(change.common.output, &moved)?;
+    if change.common.output == Output::Text {
+        let (done, count) = (moved.done.len(), moved.count());
+        print(&format!("the order is in effect; {done} of {count} workloads have moved\n"))?;
+        if !moved.is_whole() {
+            print("the leader continues; `watchfire region status` shows the progress\n")?;
+        }
+    }
+    Ok(code)
+}
+
+/// Prints the steps of a plan.
+pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
+    if output == Output::Json {
+        print_json(&json!(plan))?;
+    } else {
+        let line = |step: &String| format!("  {step}\n");
+        let steps: String = plan.steps.iter().chain(&plan.unplaced).map(line).collect();
+        print(&format!("plan:\n{steps}"))?;
+    }
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Prints the outcome for each workload; fails unless all have moved and are active.
+pub fn show_moved(output: Output, moved: &Moved) -> Result<ExitCode> {
+    if output == Output::Json {
+        print_json(&json!(moved))?;
+    } else {
+        let mut text: String = moved.done.iter().map(|step| format!("{step}\n")).collect();
+        for step in moved.missing.iter().chain(&moved.unplaced) {
+            text += &format!("NOT DONE {step}\n");
+        }
+        print(&(text + &unreachable(&moved.unreachable)))?;
+    }
+    Ok(if moved.is_whole() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
+}

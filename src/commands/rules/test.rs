@@ -1,0 +1,277 @@
+//! `watchfire rules test`: whether rules match what they are about, and nothing else.
+
+use super::cases::{self, Case, Expected, Records, is_cases};
+use super::junit;
+use super::replay::{Each, Replay};
+use crate::prompt::print_json;
+use crate::{exit, paths};
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use detection::rules::pack::{CASES, CASES_SUFFIX};
+use detection::rules::{RuleInfo, RuleSet};
+use host::Place;
+use intake::{Options, Quarantine};
+use serde_json::{Value, json};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use threat::RuleHit;
+
+/// What the help ends with.
+const AFTER: &str = "\
+Beside a rule file NAME.yml, NAME.cases.yml lists for each rule the records that must match it and
+those that must not:
+  - rule: Service installed from a temporary folder      # title or id
+    fires:
+      - {Channel: System, EventID: 7045, ImagePath: 'C:\\Windows\\Temp\\a.exe'}
+    quiet:
+      - {Channel: System, EventID: 7045, ImagePath: 'C:\\Program Files\\Backup\\agent.exe'}
+An item is a record as a mapping, lines of a log as text, or a list of either for a correlation,
+where {times: 20, record: ...} stands for 20 of them. Records without a time come a second apart.
+SigmaHQ's regression tests (info.yml beside .json or .evtx) are run as well.
+
+Examples:
+  watchfire rules test                                   the rules that come with the program
+  watchfire rules test my-rules/ --junit results.xml     for a build server
+  watchfire rules test sigma/regression_data --rules sigma/rules
+
+Exit codes: 0 all as expected, 1 a case failed or could not be run.";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Folder of rules and cases, or one file of them [default: the shipped rules]
+    #[arg(value_name = "PATH")]
+    path: Option<PathBuf>,
+    /// Rules that are not beside the cases: .yml files or folders of them
+    #[arg(long, value_name = "PATH", requires = "path")]
+    rules: Vec<PathBuf>,
+    /// Write the results as JUnit XML
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    /// Print the results as JSON
+    #[arg(long)]
+    json: bool,
+}
+
+/// What became of a case.
+pub struct Outcome {
+    pub case: Case,
+    /// `None`: there is no such rule here, and there need not be.
+    pub rule: Option<String>,
+    /// Why it failed.
+    pub failure: Option<String>,
+}
+
+/// Rules with what tests them.
+struct Suite {
+    rules: RuleSet,
+    cases: Vec<Case>,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let suite = match &arguments.path {
+        Some(path) => Suite::of(path, &arguments.rules)?,
+        None => Suite::shipped()?,
+    };
+    if suite.cases.is_empty() {
+        bail!("there are no cases; they belong into NAME{CASES_SUFFIX} beside each NAME.yml");
+    }
+    let outcomes: Vec<Outcome> = suite.cases.into_iter().map(|c| judge(&suite.rules, c)).collect();
+    if let Some(file) = &arguments.junit {
+        std::fs::write(file, junit::page(&outcomes)).with_context(|| file.display().to_string())?;
+    }
+    let untested = untested(&suite.rules, &outcomes);
+    if arguments.json {
+        print_json(&value(&outcomes, &untested))?;
+    } else {
+        tell(&outcomes, &untested);
+    }
+    let failed = outcomes.iter().any(|o| o.failure.is_some());
+    Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
+}
+
+impl Suite {
+    fn shipped() -> Result<Self> {
+        let cases: Result<Vec<_>> =
+            CASES.iter().map(|(file, text)| cases::read(file, text)).collect();
+        let (rules, _) = RuleSet::whole(true, &[]);
+        Ok(Self { rules: rules.all_speak(), cases: cases?.into_iter().flatten().collect() })
+    }
+
+    /// What lies in a folder. For one file the rules around it are there too: correlations may
+    /// refer to them.
+    fn of(path: &Path, more: &[PathBuf]) -> Result<Self> {
+        let mut files = paths::yaml(&[path.to_owned()])?;
+        if path.is_file() {
+            let folder = path.parent().filter(|p| !p.as_os_str().is_empty());
+            let mut around = paths::entries(folder.unwrap_or(Path::new(".")))?;
+            around.retain(|path| path.is_file());
+            files = paths::yaml(&around)?;
+        }
+        let (mut cases, mut rules): (Vec<_>, Vec<_>) = files.into_iter().partition(is_cases);
+        if path.is_file() {
+            let named = path.display().to_string();
+            let beside = named.strip_suffix(".yml").unwrap_or(&named).to_owned() + CASES_SUFFIX;
+            cases.retain(|(name, _)| same(name, &named) || same(name, &beside));
+        }
+        rules.extend(paths::yaml(more)?.into_iter().filter(|file| !is_cases(file)));
+        let cases: Result<Vec<_>> =
+            cases.iter().map(|(name, text)| cases::read(name, text)).collect();
+        let (rules, problems) = RuleSet::load(false, &rules);
+        paths::tell(&problems);
+        Ok(Self { rules: rules.all_speak(), cases: cases?.into_iter().flatten().collect() })
+    }
+}
+
+/// Whether two paths are of one file, `./` or not.
+fn same(a: &str, b: &str) -> bool {
+    a.trim_start_matches("./") == b.trim_start_matches("./")
+}
+
+/// The rule that a case is about: of those with this name the one in the file beside it.
+fn find<'r>(rules: &'r RuleSet, case: &Case) -> Option<RuleInfo<'r>> {
+    let beside = case.file.replace(CASES_SUFFIX, ".yml");
+    let named: Vec<_> =
+        rules.rules().filter(|r| r.id == case.rule || r.title == case.rule).collect();
+    named.iter().find(|r| same(r.file, &beside)).or(named.first()).cloned()
+}
+
+fn judge(rules: &RuleSet, case: Case) -> Outcome {
+    let Some(rule) = find(rules, &case) else {
+        let missing = (!case.foreign).then(|| "no rule has this title or id".to_owned());
+        return Outcome { case, rule: None, failure: missing };
+    };
+    let (id, title) = (rule.id.to_owned(), rule.title.to_owned());
+    let failure = match matched(rules, &case.records) {
+        Ok((events, hits)) => contradiction(&id, case.expected, events, &hits),
+        Err(error) => Some(format!("{error:#}")),
+    };
+    Outcome { case, rule: Some(title), failure }
+}
+
+/// How many events there were, and all that matched.
+fn matched(rules: &RuleSet, records: &Records) -> Result<(usize, Vec<RuleHit>)> {
+    let mut replay = Replay::new(rules, Options::default());
+    let (mut events, mut hits) = (0, Vec::new());
+    let each: Each<'_> = &mut |_, matched| {
+        events += 1;
+        hits.extend(matched);
+    };
+    match records {
+        Records::Text(text) => replay.push(text.as_bytes(), each),
+        Records::File(path) => replay.read(&Place::File(path.clone()), each)?,
+    }
+    let Quarantine { kept, .. } = replay.finish(each);
+    if let Some(record) = kept.first() {
+        bail!("a record cannot be read: {}: {}", record.reason, record.excerpt);
+    }
+    Ok((events, hits))
+}
+
+/// What is not as expected.
+fn contradiction(id: &str, expected: Expected, events: usize, hits: &[RuleHit]) -> Option<String> {
+    let (own, others): (Vec<_>, Vec<_>) = hits.iter().partition(|hit| hit.id == id);
+    let wrong = match expected {
+        Expected::Fires if own.is_empty() => "stayed quiet".to_owned(),
+        Expected::Counted(count) if own.len() != count => {
+            format!("fired {} times instead of {count}", own.len())
+        }
+        Expected::Quiet if !own.is_empty() => {
+            let fields = own[0].fields.iter().map(|(name, value)| format!("{name}={value}"));
+            return Some(format!("fired: {}", fields.collect::<Vec<_>>().join(", ")));
+        }
+        _ => return None,
+    };
+    let others: BTreeSet<&str> = others.iter().map(|hit| hit.title.as_str()).collect();
+    let instead = match others.is_empty() {
+        true => "nothing".to_owned(),
+        false => others.into_iter().collect::<Vec<_>>().join(", "),
+    };
+    Some(format!("{wrong}; {instead} matched instead, of {events} records"))
+}
+
+/// Rules beside cases that none of them fires, or none keeps quiet.
+fn untested<'r>(rules: &'r RuleSet, outcomes: &[Outcome]) -> Vec<(&'r str, &'static str)> {
+    let mut tested: BTreeMap<&str, [bool; 2]> = BTreeMap::new();
+    for outcome in outcomes.iter().filter(|o| !o.case.foreign) {
+        if let Some(rule) = &outcome.rule {
+            tested.entry(rule).or_default()
+                [usize::from(outcome.case.expected == Expected::Quiet)] = true;
+        }
+    }
+    let beside: BTreeSet<String> = outcomes
+        .iter()
+        .filter(|o| !o.case.foreign)
+        .map(|o| o.case.file.replace(CASES_SUFFIX, ".yml"))
+        .collect();
+    let of_files = rules.rules().filter(|r| beside.iter().any(|file| same(file, r.file)));
+    of_files
+        .filter_map(|rule| match tested.get(rule.title).copied().unwrap_or_default() {
+            [true, true] => None,
+            [false, true] => Some((rule.title, "no case that fires")),
+            [true, false] => Some((rule.title, "no case that stays quiet")),
+            [false, false] => Some((rule.title, "no case")),
+        })
+        .collect()
+}
+
+fn tell(outcomes: &[Outcome], untested: &[(&str, &str)]) {
+    for Outcome { case, rule, failure } in outcomes {
+        if let Some(failure) = failure {
+            let rule = rule.as_deref().unwrap_or(&case.rule);
+            println!("FAILED {}: {rule}: {}\n  {failure}", case.file, case.name);
+        }
+    }
+    for (rule, lacks) in untested {
+        println!("{rule}: {lacks}");
+    }
+    let failed = outcomes.iter().filter(|o| o.failure.is_some()).count();
+    let left_out = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();
+    let rules: BTreeSet<_> = outcomes.iter().filter_map(|o| o.rule.as_ref()).collect();
+    let passed = outcomes.len() - failed - left_out;
+    let missing = match left_out {
+        0 => String::new(),
+        n => format!(", {n} left out because their rules are not here"),
+    };
+    println!("{} rules: {passed} cases as expected, {failed} failed{missing}", rules.len());
+}
+
+fn value(outcomes: &[Outcome], untested: &[(&str, &str)]) -> Value {
+    let cases: Vec<Value> = outcomes
+        .iter()
+        .map(|Outcome { case, rule, failure }| {
+            let result = match (rule, failure) {
+                (_, Some(_)) => "failed",
+                (None, None) => "left out",
+                (Some(_), None) => "passed",
+            };
+            json!({ "file": case.file, "rule": rule.as_ref().unwrap_or(&case.rule),
+                    "case": case.name, "result": result, "failure": failure })
+        })
+        .collect();
+    let untested: Vec<Value> =
+        untested.iter().map(|(rule, lacks)| json!({ "rule": rule, "lacks": lacks })).collect();
+    json!({ "cases": cases, "untested": untested })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_shipped_rule_fires_and_stays_quiet_as_its_cases_say() {
+        let suite = Suite::shipped().unwrap();
+        let outcomes: Vec<Outcome> =
+            suite.cases.into_iter().map(|case| judge(&suite.rules, case)).collect();
+        let failed: Vec<String> = outcomes
+            .iter()
+            .filter_map(|o| {
+                Some(format!("{} {}: {}", o.case.rule, o.case.name, o.failure.as_ref()?))
+            })
+            .collect();
+        assert!(failed.is_empty(), "{failed:#?}");
+        let untested = untested(&suite.rules, &outcomes);
+        assert!(untested.is_empty(), "{untested:#?}");
+    }
+}

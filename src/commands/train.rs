@@ -1,0 +1,61 @@
+//! `watchfire train`: trains a model bundle on known-good logs.
+
+use crate::dates::Dates;
+use crate::{paths, runtime};
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use learning::{CLASS_MIN_ROWS, Settings};
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+/// What the help ends with.
+const AFTER: &str = "\
+Training needs at least 2,000 benign rows. The same logs and seed give the same file.
+
+Examples:
+  watchfire train --output office.model last-month/
+  watchfire detect --model office.model today/";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Known-good logs: files or folders, compressed or not
+    #[arg(required = true, value_name = "PATH")]
+    paths: Vec<PathBuf>,
+    /// Output file for the bundle
+    #[arg(long, value_name = "FILE")]
+    output: PathBuf,
+    /// Seed of training: the same logs and seed give the same bytes
+    #[arg(long, default_value_t = 0)]
+    seed: u64,
+    /// Version of the bundle
+    #[arg(long, default_value_t = 1)]
+    version: u32,
+    #[command(flatten)]
+    dates: Dates,
+}
+
+pub fn run(arguments: Arguments) -> Result<ExitCode> {
+    let (places, problems) = paths::logs(&arguments.paths);
+    if let Some((name, why)) = problems.first() {
+        bail!("{name}: {why}");
+    }
+    let places: Vec<_> = places.into_iter().map(|(place, _)| place).collect();
+    let options = arguments.dates.options();
+    let origin = arguments.paths.iter().map(|p| p.display().to_string()).collect::<Vec<_>>();
+    let settings = Settings {
+        seed: arguments.seed,
+        version: arguments.version,
+        origin: origin.join(", "),
+        class_rows: CLASS_MIN_ROWS,
+    };
+    let learnt = runtime()?.block_on(pipeline::training::bundle(&places, &options, settings));
+    let (bundle, events) = learnt?;
+    let bytes = bundle.encode()?;
+    std::fs::write(&arguments.output, &bytes)
+        .with_context(|| arguments.output.display().to_string())?;
+    println!("trained on {events} events: {} ({} bytes)", arguments.output.display(), bytes.len());
+    crate::commands::models::show(&pipeline::recorder::describe(&bundle));
+    println!("next: watchfire detect --model {} PATH", arguments.output.display());
+    Ok(ExitCode::SUCCESS)
+}

@@ -1,0 +1,375 @@
+//! `watchfire up`: a test cluster on this machine, one process for each node.
+
+mod readiness;
+mod settings;
+
+use crate::commands::cluster::print;
+use crate::commands::{ca, generate, send};
+use admin::adapters::cluster_files::node_config;
+use admin::config::{OperatorConfig, Template};
+use admin::{Cluster, Kind};
+use anyhow::{Context, Result, anyhow, bail};
+use api::sign_in_path;
+use clap::Args;
+use datapath::message::Durability;
+use node::bootstrap::Role;
+use settings::Settings;
+use std::convert::Infallible;
+use std::fs::File;
+use std::path::{Path, PathBuf};
+use std::process::{ExitCode, Stdio};
+use std::time::Duration;
+use store::Lock;
+use tokio::process::{Child, Command};
+
+/// The cluster's name.
+const CLUSTER: &str = "dev";
+
+/// How long a node may take to end.
+const END_TIME: Duration = Duration::from_secs(5);
+
+/// Nodes at most: each is a process.
+const NODES: usize = 64;
+
+/// Certificates of a cluster for trying.
+const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
+
+/// What the help ends with.
+const AFTER: &str = "\
+Creates a folder with a certificate authority, certificates, configurations and state, and runs a
+process for each node on loopback addresses until Ctrl-C. With the same folder, the next run resumes
+the same cluster, with your edits to its configurations. The first node of each region votes, in up
+to five regions.
+
+Examples:
+  watchfire up                                three regions of one node
+  watchfire up --nodes 3 --wan 80ms           nine nodes, 80 ms between regions
+  watchfire up --feed generate                with a generated day of logs that contains attacks
+  watchfire up --feed /var/log/zeek           with your own logs
+  watchfire cluster status                    in another terminal: the health of each node";
+
+#[derive(Args)]
+#[command(after_help = AFTER)]
+pub struct Arguments {
+    /// Regions, separated by commas
+    #[arg(long, value_delimiter = ',', default_value = "eu,us,ap")]
+    regions: Vec<String>,
+    /// Nodes in each region
+    #[arg(long, default_value_t = 1)]
+    #[arg(value_parser = clap::value_parser!(u64).range(1..=NODES as u64))]
+    nodes: u64,
+    /// Simulated round trip between regions, such as 80ms
+    #[arg(long, value_name = "TIME", default_value = "0ms", value_parser = milliseconds)]
+    wan: u64,
+    /// Folder of the cluster
+    #[arg(long, value_name = "DIR", default_value = "watchfire-cluster")]
+    folder: PathBuf,
+    /// Port of the first node; the others follow
+    #[arg(long, default_value_t = 7800)]
+    port: u16,
+    /// Log or folder of logs to send to the cluster once it is ready, as `watchfire send` does
+    /// (repeatable). `generate` generates a day of logs with attacks. The next run resumes the feed
+    #[arg(long, value_name = "PATH|generate")]
+    feed: Vec<PathBuf>,
+    /// Durability class of the feed: local, region or global
+    #[arg(long, default_value = "region", requires = "feed")]
+    durability: Durability,
+    /// Run without the HTTP API
+    #[arg(long)]
+    no_api: bool,
+}
+
+fn milliseconds(text: &str) -> Result<u64, String> {
+    let number = text.strip_suffix("ms").unwrap_or(text);
+    let ms: u64 = number.parse().map_err(|_| format!("{text:?} is not a time such as 80ms"))?;
+    if ms > 1_000 { Err("at most 1000ms".into()) } else { Ok(ms) }
+}
+
+/// A node to start.
+struct Planned {
+    name: String,
+    region: String,
+    address: String,
+    votes: bool,
+    data: PathBuf,
+    /// Whether it was given an id in an earlier run.
+    has_state: bool,
+    is_running: bool,
+}
+
+pub fn run(arguments: &Arguments) -> Result<ExitCode> {
+    let mut nodes = planned(arguments)?;
+    let _held = hold(&arguments.folder)?;
+    let fresh = prepare(arguments, &mut nodes)?;
+    crate::runtime()?.block_on(async {
+        let mut children = Vec::new();
+        for (at, node) in nodes.iter().enumerate() {
+            children.push(start(arguments, node, fresh && at == 0)?);
+        }
+        // One for all of the time: a signal that comes between two would be lost.
+        let mut stop = Box::pin(crate::commands::detect::stop_signal());
+        let folder = &arguments.folder;
+        let told = tokio::select! {
+            ready = readiness::wait(folder, &mut nodes, &mut children) => ready.map(Some),
+            ended = &mut stop => ended.map(|()| None).map_err(Into::into),
+        };
+        let stopped = match told {
+            Ok(Some(())) => {
+                print_status(folder).await;
+                next(arguments);
+                if !arguments.no_api
+                    && let Err(error) = sign_in(arguments, &nodes).await
+                {
+                    eprintln!("watchfire: nobody is invited to the API: {}", crate::told(&error));
+                }
+                tokio::select! {
+                    stopped = watch(folder, &nodes, &mut children, stop) => stopped,
+                    never = feed(arguments) => match never {},
+                }
+            }
+            Ok(None) => Ok(()),
+            Err(error) => Err(error),
+        };
+        end(children).await;
+        stopped.map(|()| ExitCode::SUCCESS)
+    })
+}
+
+/// The nodes, the first of each region first: they vote, and others join by them.
+fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
+    let (regions, each) = (&arguments.regions, arguments.nodes as usize);
+    let count = regions.len() * each;
+    if count > NODES {
+        bail!("{count} nodes are too many: the limit is {NODES}");
+    }
+    if usize::from(arguments.port) + count > usize::from(u16::MAX) {
+        bail!("there are fewer than {count} ports from {} on", arguments.port);
+    }
+    // An odd number of voters; each region has one, if there are as many regions.
+    let voters = [1, 3, 5].into_iter().rfind(|v| *v <= count.min(regions.len().max(3)));
+    let order = (1..=each).flat_map(|i| regions.iter().map(move |region| (region, i)));
+    let node = |(at, (region, i)): (usize, (&String, usize))| Planned {
+        name: format!("{region}-{i}"),
+        region: region.clone(),
+        address: format!("127.0.0.1:{}", usize::from(arguments.port) + at),
+        votes: at < voters.unwrap_or(1),
+        data: arguments.folder.join(format!("{region}-{i}")),
+        has_state: false,
+        is_running: true,
+    };
+    Ok(order.enumerate().map(node).collect())
+}
+
+/// Takes the folder for this process: what runs there keeps its configurations.
+fn hold(folder: &Path) -> Result<Lock> {
+    std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
+    Lock::take(&folder.join("up")).map_err(|error| match error {
+        store::Error::InUse { holder, .. } => anyhow!(
+            "{} already runs as {holder}: stop it first, or run another cluster with another \
+             --folder and --port",
+            folder.display()
+        ),
+        other => other.into(),
+    })
+}
+
+/// Writes what is not there yet. Says whether the cluster is new.
+fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
+    let folder = &arguments.folder;
+    if !folder.join("ca.key").exists() {
+        ca::init(folder, CLUSTER)?;
+        ca::issue(folder, "operator", None, LIFE)?;
+    }
+    let profile = match arguments.wan {
+        0..=10 => "lan",
+        11..=80 => "wan80",
+        _ => "wan150",
+    };
+    let voters: Vec<String> = nodes.iter().filter(|n| n.votes).map(|n| n.address.clone()).collect();
+    let addresses: Vec<String> = nodes.iter().map(|n| n.address.clone()).collect();
+    let mut settings = Settings::open(folder);
+    settings.update("operator.toml", &OperatorConfig::text(&addresses, "operator"))?;
+    for node in nodes.iter_mut() {
+        if !folder.join(format!("{}.key", node.name)).exists() {
+            ca::issue(folder, &node.name, Some(&node.region), LIFE)
+                .with_context(|| format!("region {:?}", node.region))?;
+        }
+        let template = Template {
+            cluster: CLUSTER.into(),
+            region: node.region.clone(),
+            name: node.name.clone(),
+            listen: node.address.clone(),
+            advertise: None,
+            data: node.name.clone().into(),
+            // The first has some, too: after the loss of its disk it joins anew.
+            seeds: voters.iter().filter(|v| **v != node.address).cloned().collect(),
+            votes: node.votes,
+            profile: profile.into(),
+            wan_ms: arguments.wan,
+        };
+        let name = format!("{}.toml", node.name);
+        settings.update(&name, &template.text())?;
+        // The file decides, since the user may have edited it. The node reports its errors.
+        if let Ok(config) = node_config(&folder.join(name)) {
+            let address = config.advertise.unwrap_or(config.listen);
+            (node.address, node.votes, node.data) = (address, config.votes, config.data);
+        }
+        node.has_state = node.data.join("node.json").exists();
+    }
+    // A first node that has lost its state belongs to the cluster of the others all the same.
+    Ok(!nodes.iter().any(|node| node.has_state))
+}
+
+fn log_path(folder: &Path, node: &Planned) -> PathBuf {
+    folder.join(format!("{}.log", node.name))
+}
+
+/// What a log ends with.
+fn last_line(log: &Path) -> String {
+    let text = std::fs::read_to_string(log).unwrap_or_default();
+    text.lines().next_back().unwrap_or("its log is empty").to_owned()
+}
+
+/// Starts a node's process. It ends when this one does, whatever ends it: its standard input ends.
+fn start(arguments: &Arguments, node: &Planned, founds: bool) -> Result<Child> {
+    let folder = &arguments.folder;
+    let path = log_path(folder, node);
+    let log = File::options().create(true).append(true).open(&path);
+    let log = log.with_context(|| path.display().to_string())?;
+    let mut command = Command::new(std::env::current_exe()?);
+    command.arg("node").arg("--while-stdin").arg("--config");
+    command.arg(folder.join(format!("{}.toml", node.name)));
+    if founds {
+        command.arg("--found");
+    }
+    if arguments.no_api {
+        command.args(["--api", admin::api_config::OFF]);
+    }
+    command.stdin(Stdio::piped()).stdout(log.try_clone()?).stderr(log).kill_on_drop(true);
+    Ok(command.spawn()?)
+}
+
+async fn print_status(folder: &Path) {
+    if let Ok(cluster) = Cluster::open(&folder.join("operator.toml")) {
+        print(&cluster.statuses().await.unwrap_or_default());
+    }
+}
+
+/// Feeds the cluster, which goes on whatever comes of it.
+async fn feed(arguments: &Arguments) -> Infallible {
+    if !arguments.feed.is_empty()
+        && let Err(error) = fed(arguments).await
+    {
+        eprintln!("watchfire: the feed failed, the cluster keeps running: {}", crate::told(&error));
+    }
+    std::future::pending().await
+}
+
+async fn fed(arguments: &Arguments) -> Result<()> {
+    let mut paths = arguments.feed.clone();
+    for path in paths.iter_mut().filter(|p| **p == Path::new("generate")) {
+        let folder = arguments.folder.join("generated");
+        *path = folder.clone();
+        if !folder.exists() {
+            tokio::task::spawn_blocking(move || day(&folder)).await??;
+        }
+    }
+    let (cluster, state) = (arguments.folder.join("operator.toml"), arguments.folder.join("sent"));
+    let sending = send::Arguments::feed(paths, arguments.durability, cluster, state);
+    send::feed(&sending).await
+}
+
+/// Makes a day, so that it is there whole or not at all.
+fn day(folder: &Path) -> Result<()> {
+    let parts = folder.with_extension("new");
+    if parts.exists() {
+        std::fs::remove_dir_all(&parts)?;
+    }
+    let (lines, campaigns) = generate::write(&generate::Arguments::day(parts.clone()))?;
+    std::fs::rename(&parts, folder)?;
+    println!("generated {lines} records in {}, with these attacks:", folder.display());
+    campaigns.iter().for_each(|campaign| println!("  {campaign}"));
+    Ok(())
+}
+
+fn next(arguments: &Arguments) {
+    let folder = &arguments.folder;
+    let file = folder.join("operator.toml");
+    let cluster = if file == Path::new("watchfire-cluster/operator.toml") {
+        String::new()
+    } else {
+        format!(" --cluster {}", file.display())
+    };
+    println!("\nready. In another terminal:");
+    println!("  watchfire cluster status{cluster}");
+    println!("  watchfire cluster members{cluster}");
+    println!("  watchfire region status{cluster}");
+    if arguments.feed.is_empty() {
+        println!("  watchfire send PATH{cluster}");
+    }
+    println!("  watchfire threats list{cluster}");
+    println!("Logs and state are in {}. Ctrl-C stops all nodes.", folder.display());
+}
+
+/// Says where the API is, and how the first administrator gets in.
+async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
+    let cluster = Cluster::open(&arguments.folder.join("operator.toml"))?;
+    let Some(url) = nodes
+        .iter()
+        .find(|node| node.is_running)
+        .map(|node| crate::commands::access::local(&node.address))
+    else {
+        return Ok(());
+    };
+    if cluster.access().await?.people().is_empty() {
+        let (name, secs) = (api::FIRST, api::limits::LINK_SECS);
+        let made = cluster.admit(Kind::Link, name, Role::Admin, secs, &[]).await?;
+        println!("Console, signed in once as administrator: {url}{}", sign_in_path(&made.secret));
+    } else {
+        println!("Console and API: {url}");
+    }
+    Ok(())
+}
+
+/// Waits for a signal, and says which node ends meanwhile: the others go on.
+async fn watch(
+    folder: &Path,
+    nodes: &[Planned],
+    children: &mut [Child],
+    mut stop: impl Future<Output = std::io::Result<()>> + Unpin,
+) -> Result<()> {
+    let mut gone = vec![false; children.len()];
+    loop {
+        tokio::select! {
+            ended = &mut stop => return Ok(ended?),
+            () = tokio::time::sleep(Duration::from_millis(200)) => {}
+        }
+        for ((child, node), gone) in children.iter_mut().zip(nodes).zip(&mut gone) {
+            if !*gone && let Some(status) = child.try_wait()? {
+                *gone = true;
+                println!("{} ended ({status}); the others keep running", node.name);
+                println!("  {}", last_line(&log_path(folder, node)));
+            }
+        }
+    }
+}
+
+/// Stops all nodes, and kills those that do not end in time.
+async fn end(mut children: Vec<Child>) {
+    for child in &mut children {
+        drop(child.stdin.take());
+    }
+    for child in &mut children {
+        // Nothing more can be done about a process that cannot be killed.
+        let _ = stop(child).await;
+    }
+}
+
+/// Stops a node, and kills it if it does not end in time.
+async fn stop(child: &mut Child) -> std::io::Result<()> {
+    drop(child.stdin.take());
+    match tokio::time::timeout(END_TIME, child.wait()).await {
+        Ok(ended) => ended.map(drop),
+        Err(_) => child.kill().await,
+    }
+}

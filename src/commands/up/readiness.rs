@@ -1,0 +1,115 @@
+//! Waits until the nodes of `up` form a cluster.
+
+use super::{Planned, last_line, log_path};
+use admin::{Cluster, operator};
+use anyhow::{Result, bail};
+use node::bootstrap::NodeStatus;
+use std::io::IsTerminal as _;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+use tokio::process::Child;
+
+/// How long all nodes may take to become members.
+const READY_TIMEOUT: Duration = Duration::from_secs(60);
+
+/// How long a working cluster must lack a node that has an id before that node counts as removed.
+/// A node that was interrupted during its first start asks to be admitted every second.
+const REMOVED_AFTER: Duration = Duration::from_secs(4);
+
+/// Waits until every running node is a member, and stops nodes that were removed. A resumed cluster
+/// continues without nodes that ended or are not ready: the others may be needed to repair them.
+pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child]) -> Result<()> {
+    let fabric = Arc::new(operator(&directory.join("operator.toml"))?.0);
+    let is_fresh = !nodes.iter().any(|node| node.has_state);
+    let (started, mut working_since, mut shown) = (Instant::now(), None, usize::MAX);
+    loop {
+        note_ended(directory, is_fresh, nodes, children)?;
+        let (mut ready, mut waiting) = (Vec::new(), Vec::new());
+        for (at, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
+            // Each node is asked directly: a removed one has an outdated list of members.
+            let status = Cluster::of(Arc::clone(&fabric), vec![node.address.clone()]).first().await;
+            match status {
+                Ok((_, status)) if is_ready(&status, nodes) => ready.push((at, status)),
+                _ => waiting.push(at),
+            }
+        }
+        // A removed node may never have learned of its removal, and believe that it is ready.
+        let newest = ready.iter().map(|(_, status)| status).max_by_key(|status| status.applied);
+        let is_member = |name: &str| {
+            newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
+        };
+        waiting.extend(ready.iter().filter(|(_, s)| !is_member(&s.name)).map(|(at, _)| *at));
+        if ready.len() != shown && !waiting.is_empty() && std::io::stderr().is_terminal() {
+            shown = ready.len();
+            eprintln!("{shown} of {} nodes are ready", nodes.len());
+        }
+        let is_late = started.elapsed() > READY_TIMEOUT;
+        if is_late && (is_fresh || ready.is_empty()) {
+            bail!("not ready within {READY_TIMEOUT:?}; logs are in {}", directory.display());
+        }
+        if !ready.is_empty() {
+            let is_settled =
+                working_since.get_or_insert_with(Instant::now).elapsed() > REMOVED_AFTER;
+            for &at in &waiting {
+                let node = &mut nodes[at];
+                if is_settled && node.has_state && !is_member(&node.name) {
+                    stop_removed(node, &mut children[at]).await?;
+                } else if is_late {
+                    let reason = last_line(&log_path(directory, node));
+                    println!("{} is not ready; the others keep running\n  {reason}", node.name);
+                }
+            }
+            if waiting.is_empty() || is_late {
+                return Ok(());
+            }
+        }
+        tokio::time::sleep(Duration::from_millis(100)).await;
+    }
+}
+
+/// Returns whether a node has a quorum and sees every running new node admitted, with its vote.
+/// Older members have the votes that the operator left them.
+fn is_ready(status: &NodeStatus, nodes: &[Planned]) -> bool {
+    let has_joined = |node: &Planned| {
+        status.members.iter().any(|(id, member)| {
+            member.name == node.name
+                && member.admitted
+                && (!node.votes || status.voters.contains(id))
+        })
+    };
+    let mut new = nodes.iter().filter(|node| node.is_running && !node.has_state);
+    let is_admitted = status.members.get(&status.id).is_some_and(|member| member.admitted);
+    status.durable && is_admitted && new.all(has_joined)
+}
+
+/// Notes the nodes whose process ended. Fails if that leaves no cluster.
+fn note_ended(
+    directory: &Path,
+    is_fresh: bool,
+    nodes: &mut [Planned],
+    children: &mut [Child],
+) -> Result<()> {
+    let mut ended = 0;
+    for (child, node) in children.iter_mut().zip(nodes.iter_mut()) {
+        if child.try_wait()?.is_some() {
+            node.is_running = false;
+            ended += 1;
+        }
+    }
+    let is_fatal = is_fresh || ended == nodes.len();
+    for (child, node) in children.iter_mut().zip(nodes.iter()).filter(|_| is_fatal) {
+        if let Some(status) = child.try_wait()? {
+            bail!("{} ended ({status}): {}", node.name, last_line(&log_path(directory, node)));
+        }
+    }
+    Ok(())
+}
+
+/// Stops a removed node, which would otherwise answer commands with outdated state.
+async fn stop_removed(node: &mut Planned, child: &mut Child) -> Result<()> {
+    let (name, data) = (&node.name, node.data.display());
+    println!("{name} was removed from the cluster and is stopped. To add it again, delete {data}");
+    node.is_running = false;
+    Ok(super::stop(child).await?)
+}

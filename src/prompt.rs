@@ -1,0 +1,95 @@
+//! What operators' commands share: the cluster that they talk to, and their output.
+
+use admin::Cluster;
+use anyhow::Result;
+use clap::{Args, ValueEnum};
+use report::terminal::Style;
+use serde_json::{Value, json};
+use std::io::{IsTerminal as _, Write as _};
+use std::path::PathBuf;
+
+#[derive(Args)]
+pub struct Common {
+    /// Operator's configuration: addresses of some nodes, and a certificate
+    #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
+    #[arg(global = true)]
+    pub cluster: PathBuf,
+    /// Output format
+    #[arg(long, global = true, value_enum, default_value_t = Output::Text)]
+    pub output: Output,
+}
+
+impl Common {
+    /// The cluster, for requests.
+    pub fn open(&self) -> Result<Cluster> {
+        Ok(Cluster::open(&self.cluster)?)
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
+pub enum Output {
+    /// Text for people
+    Text,
+    /// JSON for programs
+    Json,
+}
+
+/// The output of a command that only reads files.
+#[derive(Args)]
+pub struct Printed {
+    /// Output format
+    #[arg(long, value_enum, default_value_t = Output::Text)]
+    pub output: Output,
+}
+
+/// Options of a command that changes local files.
+#[derive(Args)]
+pub struct Local {
+    /// Show what would be done, and change nothing
+    #[arg(long)]
+    pub plan: bool,
+    #[command(flatten)]
+    pub printed: Printed,
+}
+
+impl Local {
+    /// Prints what was done, or would be: a value for programs, with the plan, or words for people.
+    pub fn say(&self, plan: &str, mut value: Value, words: impl FnOnce() -> String) -> Result<()> {
+        if self.plan {
+            return say_one(self.printed.output, "plan", plan);
+        }
+        value["done"] = plan.into();
+        say(self.printed.output, &value, words)
+    }
+}
+
+/// How a summary looks on standard output, or beside it.
+pub fn style(to_stdout: bool) -> Style {
+    let terminal = to_stdout && std::io::stdout().is_terminal();
+    let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|v| v.is_empty());
+    let width = std::env::var("COLUMNS").ok().and_then(|c| c.parse().ok()).unwrap_or(100);
+    Style { colour, width }
+}
+
+/// Prints all of it at once; a reader that went away is an error that `main` knows.
+pub fn print(text: &str) -> Result<()> {
+    Ok(std::io::stdout().lock().write_all(text.as_bytes())?)
+}
+
+/// Prints a value for programs, or words for people.
+pub fn say(output: Output, value: &Value, words: impl FnOnce() -> String) -> Result<()> {
+    match output {
+        Output::Json => print_json(value),
+        Output::Text => print(&(words() + "\n")),
+    }
+}
+
+/// Prints one text under its name, as `plan: ...` or `{ "plan": "..." }`.
+pub fn say_one(output: Output, name: &str, text: &str) -> Result<()> {
+    say(output, &json!({ name: text }), || format!("{name}: {text}"))
+}
+
+/// Prints it as JSON.
+pub fn print_json(value: &Value) -> Result<()> {
+    print(&(serde_json::to_string_pretty(value)? + "\n"))
+}
