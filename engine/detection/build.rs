@@ -1,11 +1,11 @@
-//! Lists the shipped rule files, so that a file that is put into `rules/` is shipped.
+//! Generates the list of built-in rule files, so that every file under `rules/` is shipped.
 
 #![allow(clippy::disallowed_methods, reason = "it runs where the crate is built")]
 
 use std::fmt::Write;
 use std::path::Path;
 
-/// Paths of all files below a folder, in the order of their names.
+/// Collects the paths of all files under `dir`, sorted by name.
 fn walk(folder: &Path, found: &mut Vec<String>) -> std::io::Result<()> {
     println!("cargo::rerun-if-changed={}", folder.display());
     let mut entries = std::fs::read_dir(folder)?.collect::<Result<Vec<_>, _>>()?;

@@ -1,9 +1,9 @@
-//! How soon planted shifts are found, and how often nothing is taken for one: writes seeded streams
-//! for others to watch, watches them itself, and prints false alarms and delays.
+//! Measures the drift detector's detection delay and false alarm rate on seeded streams with
+//! injected shifts, and exports the streams for comparison with other tools.
 //!
-//! `cargo run --release -p detection --example drift_streams -- FOLDER` writes `streams.csv` (one
-//! stream a line: kind, seed, place of the shift or -1, values); the first `REFERENCE` values of a
-//! stream are known to be good, and probabilities come from their ranks.
+//! `cargo run --release -p detection --example drift_streams -- DIR` writes `streams.csv`, one
+//! stream per line: kind, seed, shift position or -1, values. The first `REFERENCE` values of a
+//! stream are known to be good, and p-values are derived from their ranks.
 #![allow(
     clippy::expect_used,
     clippy::disallowed_methods,
@@ -14,13 +14,13 @@ use detection::drift::{RUN_LENGTH, Watch};
 use std::fmt::Write as _;
 use threat::entropy::Rng;
 
-/// Values that are known to be good.
+/// Number of known-good values at the start of a stream.
 const REFERENCE: usize = 1_000;
-/// Values after them.
+/// Number of monitored values after the reference.
 const WATCHED: usize = 10_000;
-/// Where the shift begins, counted after the reference.
+/// Position of the shift, counted from the end of the reference.
 const SHIFT: usize = 2_000;
-/// Streams of a kind.
+/// Number of streams per kind.
 const STREAMS: u64 = 50;
 
 const KINDS: [(&str, f64, f64); 7] = [
@@ -46,7 +46,7 @@ fn stream(kind: usize, seed: u64) -> Vec<f64> {
         .collect()
 }
 
-/// Places of alarms after the reference.
+/// Returns the alarm positions, counted from the end of the reference.
 fn alarms(values: &[f64], seed: u64) -> Vec<usize> {
     let (reference, watched) = values.split_at(REFERENCE);
     let mut sorted = reference.to_vec();

@@ -1,5 +1,6 @@
-//! How soon a corrupt feed is told, and how often a clean one is: seeded flows of an office, clean
-//! for `CLEAN` records, then corrupt in a share of them.
+//! Measures the detection delay and false alarm rate of the data quality checks. Each stream of
+//! seeded office flows is clean for `CLEAN` records, after which a fraction of the records is
+//! corrupted.
 //!
 //! `cargo run --release -p detection --example quality_streams`
 
@@ -8,15 +9,15 @@ use threat::entropy::Rng;
 use threat::event::{Body, ConnState, Flow, Origin, Protocol};
 use threat::{Endpoint, Event, EventBatch, Host, IntakeCounts, Text, Timestamp};
 
-/// Records before the corruption: the reference, and all that are looked at one by one.
+/// Number of records before the corruption: the reference, plus all records that are inspected
+/// without sampling.
 const CLEAN: usize = 40_000;
-/// Records after it.
+/// Number of records after the corruption starts.
 const CORRUPT: usize = 60_000;
-/// Streams of a kind.
+/// Number of streams per kind.
 const STREAMS: u64 = 25;
-/// Streams that stay clean, and their records.
+/// Number of clean streams, and records per stream.
 const STATIONARY: (u64, usize) = (200, 100_000);
-/// Machines.
 const HOSTS: usize = 60;
 
 fn flow(rng: &mut Rng, time: Timestamp) -> Event {
@@ -50,7 +51,8 @@ const KINDS: [(&str, Corruption); 5] = [
     ("service of 1,000 values", |f, r| f.service = Some(format!("s{}", r.below(1_000)).into())),
 ];
 
-/// The number of records after the corruption until something was told, and what was told.
+/// Returns the number of records from the start of the corruption to the first report, the reported
+/// issues, and the number of observations compared.
 fn watch(
     seed: u64,
     (clean, corrupt): (usize, usize),

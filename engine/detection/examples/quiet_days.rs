@@ -1,7 +1,8 @@
-//! What rules, without models, tell of generated days and of logs:
-//! `cargo run --release -p detection --example quiet_days -- SEEDS [SETTING=VALUE]...`, settings as
-//! in `hours=24 hosts=600 rate=30 campaign=beacon`, or `-- FOLDER...` for logs, a folder each.
-//! `RULES=FOLDER` in the environment takes the rules there in the place of the shipped ones.
+//! Prints the incidents that rules alone, without models, raise on generated traffic or on logs.
+//!
+//! `cargo run --release -p detection --example quiet_days -- SEEDS [SETTING=VALUE]...` takes
+//! settings such as `hours=24 hosts=600 rate=30 campaign=beacon`. `-- DIR...` reads logs, one run
+//! per directory. The environment variable `RULES=DIR` replaces the built-in rules.
 
 #![allow(
     clippy::disallowed_methods,

@@ -1,6 +1,8 @@
-//! How long rules take per event:
+//! Measures rule evaluation time per event.
+//!
 //! `cargo run --release -p detection --example rules_speed [rules [logs]]`, where `rules` is a
-//! folder of Sigma files. They judge the records of `logs`, in turns with the rule engine alone.
+//! directory of Sigma files. The records of `logs` are evaluated alternately by Watchfire and by
+//! the bare rule engine.
 
 #![allow(
     clippy::disallowed_methods,
@@ -91,8 +93,8 @@ fn measure(name: &str, set: &RuleSet, event: &Event, rounds: u32) {
     println!("{name}: {best:.0} ns/event, {} rules routed, {hits} hits", set.routed(event));
 }
 
-/// The log source of an event, as somebody would name it to the rule engine: product, service and
-/// category. Rules that this leaves out cost the engine nothing.
+/// Returns the Sigma log source of an event: product, service and category. Rules for other log
+/// sources cost the engine nothing.
 fn source(event: &Event) -> [&str; 3] {
     let category = match event.class() {
         EventClass::Process => "process_creation",
@@ -102,7 +104,7 @@ fn source(event: &Event) -> [&str; 3] {
     [&event.origin.product, &event.origin.service, category]
 }
 
-/// The rule engine alone: with its index, and only the rules of one log source.
+/// Builds the bare rule engine, with its index and only the rules for one log source.
 fn engine(rules: &[SigmaRule], source: [&str; 3], bloom: bool) -> Engine {
     let mut engine = Engine::new();
     engine.set_bloom_prefilter(bloom);
@@ -114,8 +116,8 @@ fn engine(rules: &[SigmaRule], source: [&str; 3], bloom: bool) -> Engine {
     engine
 }
 
-/// Events, and the seconds and hits of Watchfire, of the engine, and of that with its Bloom filter.
-/// Reading is in none of them; compiling rules is in all.
+/// Returns the event count, and the seconds and hits for Watchfire, the bare engine, and the engine
+/// with its Bloom filter. All timings exclude parsing and include rule compilation.
 fn measure_log(set: &RuleSet, rules: &[SigmaRule], log: &str) -> (usize, [(f64, usize); 3]) {
     let mut decoder = Decoder::new(SourceId(0), Options::default());
     decoder.push(&std::fs::read(log).unwrap());

@@ -1,5 +1,5 @@
-//! How long one row takes in the encoder and each detector of tables, and how long each takes to
-//! learn, on one core.
+//! Measures the per-row latency and the training time of the encoder and each tabular detector, on
+//! one core.
 //!
 //! `cargo run --release -p detection --example score_speed`
 
@@ -37,7 +37,7 @@ fn main() -> Result<(), Error> {
         Ok(())
     })?;
     let options = TrainOptions { seed: 7 };
-    // Every third row is called an attack when it is large, so that there is something to learn.
+    // Label every third row as an attack if it is large, so that there is a signal to learn.
     let attack: Vec<bool> =
         (0..train.len()).map(|r| r % 3 == 0 && train.encoded[(r, 0)] > 0.0).collect();
     type Learn<'a> = &'a dyn Fn() -> Result<Arc<dyn Model>, Error>;
@@ -74,7 +74,7 @@ fn main() -> Result<(), Error> {
     Ok(())
 }
 
-/// Prints the median and the best time a row of `work`, which handles one block.
+/// Prints the median and best per-row time of `work`, which processes one block.
 fn time(name: &str, mut work: impl FnMut() -> Result<(), Error>) -> Result<(), Error> {
     let mut rounds = Vec::with_capacity(ROUNDS);
     for _ in 0..ROUNDS {
@@ -94,7 +94,7 @@ fn elapsed(work: &mut impl FnMut() -> Result<(), Error>) -> Result<Duration, Err
     Ok(start.elapsed())
 }
 
-/// Rows with log-normal amounts and skewed categories.
+/// Generates rows with log-normal numeric features and skewed categories.
 fn block(rows: usize, seed: u64) -> Block {
     let mut rng = Rng::new(seed);
     let numeric = (0..NUMERIC).map(|i| Numeric {

@@ -1,63 +1,62 @@
-//! From the tails of a class's detectors to the two numbers of a verdict: what decides, and what
-//! ranks.
+//! Combines the tail scores of a class's detectors into a verdict's decision and ranking score.
 //!
-//! What decides is the second-highest tail of the three voters: it reaches a threshold exactly when
-//! two of them do. What ranks is the voters' weighted mean, each weighted by how well it told
-//! disturbed benign rows from benign ones in training; its calibrated tail is kept on the vote's
-//! side of the threshold, so that score and vote never disagree. Where labels were shown to hold
-//! for rows that they were not learnt from, the labelled detector's tail has its share in both.
+//! The decision statistic is the second-highest tail of the three voters, so it reaches a threshold
+//! exactly when two voters do. The ranking statistic is the voters' mean, weighted by how well each
+//! separated perturbed benign rows from benign rows in training. Its calibrated tail is kept on the
+//! vote's side of the threshold, so score and vote never disagree. If the labels generalized to
+//! held-out rows, the supervised detector's tail contributes to both statistics.
 
 use crate::calibration::{Calibrator, Error};
 use serde::{Deserialize, Serialize};
 use threat::DetectorKind;
 use threat::mutants::{Mutant, is_live};
 
-/// How far a score that would disagree with its vote is put from the threshold at most: enough to
-/// keep such rows in order, too little to look like a difference.
+/// Maximum relative distance from the threshold for a score that is moved to agree with its vote.
+/// Large enough to preserve the order of such rows, too small to suggest a real difference.
 const ASIDE: f32 = 1e-3;
 
-/// The labelled detector's tail in the ranking at most: one benign row in two hundred. Benign
-/// traffic of a new kind can be as much like the labelled attacks as they are themselves, so among
-/// rows that are like them the voters rank. The least that cost nothing within training tables.
+/// Cap on the supervised detector's tail in the ranking: one benign row in 200. A new kind of
+/// benign traffic can resemble the labelled attacks as much as real attacks do, so the voters rank
+/// the rows above the cap. This is the lowest value that cost nothing on the training tables.
 const LABELS_RANK: f32 = 2.3;
 
-/// Its share in the ranking at most, so that the voters have one.
+/// Cap on the supervised detector's weight in the ranking, so that the voters always contribute.
 const LABELS_RANK_SHARE: f32 = 0.9;
 
-/// How a class's tails become one answer.
+/// The weights and calibrators that combine a class's tails into one decision.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Blend {
-    /// What each voter counts in the ranking, in catalogue order.
+    /// Ranking weight of each voter, in catalogue order.
     pub weights: Vec<(DetectorKind, f32)>,
-    /// The labelled detector's share, 0 to 1; 0 where there is none, or where its labels were not
-    /// shown to hold.
+    /// Weight of the supervised detector, from 0 to 1. It is 0 if there is no such detector or its
+    /// labels did not generalize.
     pub labels: f32,
-    /// Calibrates what decides.
+    /// Calibrates the decision statistic.
     pub decision: Calibrator,
-    /// Calibrates what ranks.
+    /// Calibrates the ranking statistic.
     pub rank: Calibrator,
 }
 
-/// What the detectors said of one row.
+/// The detectors' tail scores for one row.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Tails {
-    /// The voters' tails, as many as voted.
+    /// Tails of the voters that did not abstain.
     pub voters: Vec<(DetectorKind, f32)>,
-    /// The labelled detector's.
+    /// Tail of the supervised detector.
     pub labelled: Option<f32>,
 }
 
-/// The answer for one row.
+/// The ensemble's decision for one row.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Answer {
-    /// Two voters reach the threshold, or the blend with the labelled detector does.
+    /// Whether two voters, or the blend with the supervised detector, reach the threshold.
     pub threat: bool,
-    /// Calibrated tail, at least the threshold exactly when `threat`.
+    /// Calibrated tail. It is at least the threshold exactly when `flagged` is set.
     pub score: f32,
 }
 
 impl Tails {
-    /// The second-highest of the voters' tails; `None` when fewer than two voted.
+    /// Returns the second-highest voter tail, or `None` if fewer than two voted.
     pub fn second(&self) -> Option<f32> {
         let (mut first, mut second) = (None, None);
         for &(_, tail) in &self.voters {
@@ -75,7 +74,7 @@ impl Tails {
         let weight = |kind| weights.iter().find(|w| w.0 == kind).map_or(0.0, |w| w.1);
         let total: f32 = self.voters.iter().map(|t| weight(t.0)).sum();
         let sum: f32 = self.voters.iter().map(|t| weight(t.0) * t.1).sum();
-        // Voters without any weight count the same.
+        // If all weights are zero, weight the voters equally.
         match self.voters.len() {
             0 => None,
             n if total <= 0.0 => Some(self.voters.iter().map(|t| t.1).sum::<f32>() / n as f32),
@@ -83,7 +82,7 @@ impl Tails {
         }
     }
 
-    /// What decides, before calibration; `None` when fewer than two voted.
+    /// Returns the uncalibrated decision statistic, or `None` if fewer than two voted.
     pub fn decisive(&self, labels: f32) -> Option<f32> {
         Some(self.with_labels(self.second()?, labels, f32::INFINITY))
     }
@@ -101,11 +100,11 @@ impl Tails {
 }
 
 impl Blend {
-    /// Calibrates on what was said of benign rows that no model learnt from. Rows with fewer than
-    /// two voters are left out.
+    /// Calibrates on the tails of held-out benign rows. Rows with fewer than two voters are
+    /// skipped.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Returns [`Error`] if there are too few rows or a tail is not finite.
     pub fn fit(
         weights: Vec<(DetectorKind, f32)>,
         labels: f32,
@@ -118,8 +117,8 @@ impl Blend {
         Ok(Self { weights, labels, decision, rank })
     }
 
-    /// This blend after what was said of rows that analysts labelled: see
-    /// [`Calibrator::with_benign`]. The lowest of the threats ends what benign rows move.
+    /// Returns this blend recalibrated with analyst-labelled rows; see [`Calibrator::with_benign`].
+    /// The lowest-scoring attack bounds the range that benign rows can affect.
     pub fn taught(&self, benign: &[Tails], threats: &[Tails]) -> Self {
         let decisive = |tails: &[Tails]| -> Vec<f32> {
             tails.iter().filter_map(|t| t.decisive(self.labels)).collect()
@@ -137,7 +136,7 @@ impl Blend {
         }
     }
 
-    /// What is wrong with a blend that was read from somewhere.
+    /// Validates a deserialized blend and returns the first problem, if any.
     pub fn problem(&self) -> Option<&'static str> {
         if !self.weights.iter().all(|w| w.1.is_finite() && w.1 >= 0.0) {
             return Some("a voter's weight is no amount");
@@ -145,12 +144,13 @@ impl Blend {
         (!(0.0..=1.0).contains(&self.labels)).then_some("the labels' share is not within 0 and 1")
     }
 
-    /// The answer under a threshold, given as a decisive tail before calibration and as a
-    /// calibrated one; `None` when fewer than two voters voted.
+    /// Decides one row against a threshold, given both as an uncalibrated decision statistic and as
+    /// a calibrated tail. Returns `None` if fewer than two voted.
     pub fn answer(&self, tails: &Tails, (raw, calibrated): (f32, f32)) -> Option<Answer> {
         let threat = tails.decisive(self.labels)? >= raw;
         let tail = self.rank.tail(tails.ranking(&self.weights, self.labels)?);
-        // The least tail that a threat keeps, and the greatest that a benign row keeps.
+        // The lowest tail that a flagged row keeps unchanged, and the highest that a benign row
+        // keeps.
         let (over, under) = (calibrated * (1.0 + ASIDE), calibrated * (1.0 - ASIDE));
         let score = match threat {
             true if tail < over => calibrated + (over - calibrated) * (tail / over),

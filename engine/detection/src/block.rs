@@ -1,4 +1,4 @@
-//! Rows of one class of events, ready for the detectors: what is scored and what is trained on.
+//! Column-oriented rows of one event class: the detectors' input for scoring and training.
 
 use crate::schema::Schema;
 use ndarray::Array2;
@@ -6,34 +6,32 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use threat::{EntityId, Timestamp};
 
-/// A token of an entity's event sequence; below [`Schema::tokens`].
+/// A token in an entity's event sequence. Always less than [`Schema::tokens`].
 pub type Token = u16;
 
-/// Tokens of an entity's past that travel with a row. A sequence detector's state is a function of
-/// these alone, so that a scorer which lost an entity's state rebuilds it exactly, and a stored
-/// finding re-scores to identical bits.
+/// Number of past tokens carried with each row. A sequence detector's state depends only on these,
+/// so a scorer can rebuild lost state exactly, and a stored result re-scores bit for bit.
 pub const HISTORY_TOKENS: usize = 32;
 
-/// Tokens kept when a full history makes room: the newest half.
+/// Number of tokens retained when a full history is truncated: the newest half.
 pub const HISTORY_CARRY: usize = 16;
 
-/// The last tokens of an entity before a row, oldest first.
+/// An entity's most recent tokens before a row, oldest first.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct History {
-    /// The tokens; only the first `len` count, the others are 0.
+    /// Only the first `len` tokens are valid. The rest are 0.
     pub tokens: [Token; HISTORY_TOKENS],
-    /// How many there are.
     pub len: u8,
 }
 
 impl History {
-    /// The tokens, oldest first.
+    /// Returns the tokens, oldest first.
     pub fn as_slice(&self) -> &[Token] {
         &self.tokens[..usize::from(self.len).min(HISTORY_TOKENS)]
     }
 
-    /// Appends a token. A full history first forgets all but its newest [`HISTORY_CARRY`] tokens;
-    /// returns whether it did, since a cached state must then be rebuilt.
+    /// Appends a token, first truncating a full history to its newest [`HISTORY_CARRY`] tokens.
+    /// Returns `true` if it truncated, in which case cached state must be rebuilt.
     pub fn push(&mut self, token: Token) -> bool {
         let full = usize::from(self.len) >= HISTORY_TOKENS;
         if full {
@@ -47,40 +45,36 @@ impl History {
     }
 }
 
-/// Rows of one class. All per-row fields have the same length, in event order.
+/// Rows of one event class, in event order. All per-row fields have the same length.
 #[derive(Clone, Debug)]
 pub struct Block {
-    /// What the columns mean.
     pub schema: Arc<Schema>,
-    /// `rows x numeric`, in the features' own units. Finite; an absent amount is 0.
+    /// `rows x numeric`, in the features' native units. Always finite; a missing value is 0.
     pub raw: Array2<f32>,
     /// `rows x categories`: stable hash of each category's value.
     pub categories: Array2<u64>,
-    /// `rows x width`: standardised signed logs, then surprisals (see `encoder`); `rows x 0` until
-    /// an encoder has been learnt.
+    /// `rows x width`: standardized signed logarithms, then surprisals (see `encoder`). It is `rows
+    /// x 0` until an encoder has been fitted.
     pub encoded: Array2<f32>,
-    /// The entity of each row.
     pub entity: Vec<EntityId>,
-    /// The token of each row; 0 where the schema has no tokens.
+    /// The token of each row, or 0 if the schema has no tokens.
     pub token: Vec<Token>,
-    /// The tokens of the row's entity before the row's own token.
+    /// The entity's tokens that precede each row's own token.
     pub history: Vec<History>,
     /// Event time of each row.
     pub time: Vec<Timestamp>,
 }
 
 impl Block {
-    /// Number of rows.
     pub fn len(&self) -> usize {
         self.entity.len()
     }
 
-    /// No rows.
     pub fn is_empty(&self) -> bool {
         self.entity.is_empty()
     }
 
-    /// The categories of a row that its bundle reads: an earlier bundle knows fewer than there are.
+    /// Returns the categories of `row` that the bundle uses. An older bundle may use only a prefix.
     pub fn categories_read(&self, row: usize) -> impl Iterator<Item = u64> {
         let read = match self.encoded.ncols() {
             0 => usize::MAX,
@@ -89,8 +83,8 @@ impl Block {
         self.categories.row(row).into_iter().copied().take(read)
     }
 
-    /// The rows of several blocks of one schema, one block after another; `None` without a block or
-    /// when their columns differ.
+    /// Concatenates blocks that share a schema. Returns `None` if there are no blocks or their
+    /// columns differ.
     pub fn concat(blocks: &[Self]) -> Option<Self> {
         use ndarray::{Axis, concatenate};
         let first = blocks.first()?;
@@ -109,7 +103,7 @@ impl Block {
         })
     }
 
-    /// The given rows, in the given order, as a block of their own.
+    /// Returns a new block with the given rows, in the given order.
     pub fn select(&self, rows: &[usize]) -> Self {
         use ndarray::Axis;
         Self {

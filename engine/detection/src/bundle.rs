@@ -1,10 +1,10 @@
-//! The unit of rollout: for each class of events its schema, encoder, models and calibrations,
-//! under one version and one hash.
+//! The model bundle, which is the unit of rollout: the schema, encoder, models and calibrators of
+//! each event class, under one version and one hash.
 //!
-//! A bundle's bytes are canonical, so training twice from the same rows and seed gives the same
-//! hash. Loading refuses any altered byte, decodes each model through the catalogue, and re-scores
-//! reference rows: a node whose arithmetic differs finds out before it judges a real event. How
-//! bundles travel and which one is active is decided elsewhere.
+//! The encoding is canonical, so training twice with the same rows and seed gives the same hash.
+//! Loading rejects any altered byte, decodes each model through the catalogue, and re-scores the
+//! reference rows. A node whose arithmetic differs therefore fails before it scores a real event.
+//! Distribution and activation of bundles are handled elsewhere.
 
 use crate::blend::Blend;
 use crate::calibration::Calibrator;
@@ -21,102 +21,89 @@ mod class;
 mod reference;
 pub use reference::{REFERENCE_ROWS, Reference, ReferenceRow};
 
-/// Version of the sealed frame's bytes and of its payload's.
+/// Format version of the sealed frame and its payload.
 const FORMAT: u8 = 2;
 
-/// Version of a payload that is followed by the entities of each class. A bundle that names none
-/// keeps the earlier version, and so its bytes and its hash.
+/// Format version of a payload followed by each class's entities. A bundle without entities uses
+/// the earlier version, which keeps its bytes and hash stable.
 const ENTITIES_FORMAT: u8 = 3;
 
-/// Bytes of the words that say what a bundle was trained from: a line, not a report.
+/// Maximum size of the training data description, which is meant to be one line.
 pub const DESCRIPTION_BYTES: usize = 1_024;
 
-/// Why a bundle could not be made or loaded.
+/// An error from building or loading a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The bytes are not such a frame.
+    /// The bytes are not a valid bundle frame.
     #[error("bundle: {0}")]
     Codec(#[from] codec::Error),
-    /// The content is not what its hash names.
+    /// The content does not match its hash.
     #[error("{0} does not match its hash")]
     Hash(String),
-    /// The words that say what it was trained from are too long.
+    /// The training data description is too long.
     #[error("description of {0} bytes is over the limit of {DESCRIPTION_BYTES}")]
     Description(usize),
-    /// A class's parts do not fit together.
+    /// The components of a class are inconsistent.
     #[error("class {class}: {reason}")]
     Class {
-        /// Which class.
         class: &'static str,
-        /// What does not fit.
         reason: String,
     },
-    /// No detector of this build reads the artifact.
+    /// No detector in this build can decode the artifact.
     #[error(
         "class {class}: this build has no detector {detector} of format {format}; another release \
          wrote the bundle"
     )]
     Unknown {
-        /// Which class.
         class: &'static str,
-        /// Which detector.
         detector: &'static str,
-        /// Its artifact's format.
         format: u8,
     },
-    /// A detector refused its artifact or the reference rows.
+    /// A detector rejected its artifact or the reference rows.
     #[error("class {class}, detector {detector}: {source}")]
     Model {
-        /// Which class.
         class: &'static str,
-        /// Which detector.
         detector: &'static str,
-        /// Why.
         source: detector::Error,
     },
-    /// A reference row scores differently here than where the bundle was made.
+    /// A reference row scores differently here than on the node that built the bundle.
     #[error(
         "class {class}, detector {detector}: reference row {row} scores {got}, expected {expected}"
     )]
     SelfTest {
-        /// Which class.
         class: &'static str,
-        /// Which detector.
         detector: &'static str,
-        /// Which reference row.
         row: usize,
-        /// The score in the bundle, or `abstained`.
+        /// The score stored in the bundle, or `abstained`.
         expected: String,
-        /// The score here.
+        /// The score computed locally.
         got: String,
     },
 }
 
-/// One model as it is stored: everything that says what it is and where it came from.
+/// A serialized model with its provenance.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Artifact {
-    /// Which detector.
     pub kind: DetectorKind,
-    /// Version of `bytes`.
+    /// Format version of `bytes`.
     pub format: u8,
-    /// Hash of the schema that it reads.
+    /// Hash of the model's input schema.
     pub schema_hash: [u8; 32],
-    /// The model in its own canonical form.
+    /// The model's canonical encoding.
     pub bytes: Vec<u8>,
-    /// blake3 of `bytes`.
+    /// BLAKE3 hash of `bytes`.
     pub hash: [u8; 32],
-    /// Rows that it learnt from.
+    /// Number of training rows.
     pub rows: u64,
-    /// Event time of the first and the last of them.
+    /// Event times of the first and last training row.
     pub window: (Timestamp, Timestamp),
-    /// Seed of the training.
     pub seed: u64,
-    /// What was measured of it, by name.
+    /// Evaluation metrics by name.
     pub metrics: BTreeMap<String, f64>,
 }
 
 impl Artifact {
-    /// Decodes the model through the catalogue, having checked the hash.
+    /// Verifies the hash and decodes the model through the catalogue.
     pub fn open(&self, class: EventClass) -> Result<Arc<dyn Model>, Error> {
         let (class, detector) = (class.name(), self.kind.name());
         if blake3::hash(&self.bytes) != self.hash {
@@ -138,56 +125,54 @@ impl Artifact {
     }
 }
 
-/// Everything that scores one class of events.
+/// The models and metadata needed to score one event class.
 #[derive(Clone, Debug)]
 pub struct ClassModels {
-    /// The class's features.
     pub schema: Arc<Schema>,
-    /// From features to the columns that the models read.
+    /// Maps features to the models' input columns.
     pub encoder: Encoder,
-    /// The three voters of the class. One without a model abstains.
+    /// The three voters. A voter without a model abstains.
     pub voters: [DetectorKind; 3],
-    /// The models with their calibrations, in catalogue order.
+    /// The models with their calibrators, in catalogue order.
     pub models: Vec<(DetectorKind, Arc<dyn Model>, Calibrator)>,
-    /// What was measured of each model, by name; finite.
+    /// Evaluation metrics of each model by name. All values are finite.
     pub metrics: BTreeMap<DetectorKind, BTreeMap<String, f64>>,
-    /// How the tails become one answer.
+    /// Combines the tails into one decision.
     pub ensemble: Blend,
     /// Rows with their expected scores.
     pub reference: Reference,
-    /// Rows that the models learnt from; of a cycle of learning, the events that those stand for.
+    /// Number of training rows. For a learning cycle, the number of events that those rows
+    /// represent.
     pub rows: u64,
-    /// Event time of the first and the last of them.
+    /// Event times of the first and last training row.
     pub window: (Timestamp, Timestamp),
-    /// Whose rows they were; none in a bundle that does not say.
+    /// Entities in the training data. Empty if the bundle does not record them.
     pub entities: BTreeSet<EntityId>,
 }
 
 impl ClassModels {
-    /// The model and calibration of a detector, if the class has one.
+    /// Returns the model and calibrator of a detector, if the class has one.
     pub fn model(&self, kind: DetectorKind) -> Option<(&Arc<dyn Model>, &Calibrator)> {
         self.models.iter().find(|m| m.0 == kind).map(|m| (&m.1, &m.2))
     }
 
-    /// Rows a day over the training window; `None` when it is too short to tell (under a minute).
+    /// Returns rows per day over the training window, or `None` if the window is under a minute.
     pub fn events_per_day(&self) -> Option<f64> {
         let seconds = self.window.1.since(self.window.0);
         (seconds >= 60.0).then(|| self.rows as f64 * 86_400.0 / seconds)
     }
 }
 
-/// All models, thresholds' calibrations and schemas under one version.
+/// All models, calibrators and schemas under one version.
 #[derive(Clone, Debug)]
 pub struct Bundle {
-    /// Grows with every bundle of a cluster.
+    /// Increases with every bundle in a cluster.
     pub version: u32,
-    /// blake3 of the canonical content.
+    /// BLAKE3 hash of the canonical content.
     pub hash: [u8; 32],
-    /// What each class of events is scored with.
     pub classes: BTreeMap<EventClass, ClassModels>,
-    /// What it was trained from, in words.
+    /// Human-readable description of the training data.
     pub created_from: String,
-    /// Seed of the training.
     pub seed: u64,
 }
 
@@ -200,7 +185,7 @@ struct Stored {
     classes: BTreeMap<EventClass, class::Stored>,
 }
 
-/// A bundle's bytes: the content as bytes, and their hash.
+/// The outer frame of a bundle: the encoded content and its hash.
 #[derive(Serialize, Deserialize)]
 struct Sealed {
     hash: [u8; 32],
@@ -208,8 +193,7 @@ struct Sealed {
 }
 
 impl Bundle {
-    /// Puts trained classes together, checks that they fit, runs the self-test and computes the
-    /// hash.
+    /// Assembles trained classes, validates them, runs the self-test and computes the hash.
     pub fn new(
         version: u32,
         seed: u64,
@@ -223,18 +207,19 @@ impl Bundle {
         Ok(bundle)
     }
 
-    /// The first eight bytes of the hash: names the bundle in a verdict.
+    /// Returns the first eight bytes of the hash, which identify the bundle in a verdict.
     pub fn id(&self) -> u64 {
         let [a, b, c, d, e, f, g, h, ..] = self.hash;
         u64::from_le_bytes([a, b, c, d, e, f, g, h])
     }
 
-    /// Whether it is known that no model learnt from a row of this entity.
+    /// Returns `true` if `entity` is known to be absent from all training data.
     pub fn is_new(&self, entity: EntityId) -> bool {
         self.classes.values().all(|m| !m.entities.is_empty() && !m.entities.contains(&entity))
     }
 
-    /// The canonical bytes. Refused when the bundle was changed after its hash was computed.
+    /// Returns the canonical encoding. Fails if the bundle was modified after its hash was
+    /// computed.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         let content = self.content()?;
         if blake3::hash(&content) != self.hash {
@@ -243,8 +228,8 @@ impl Bundle {
         Ok(codec::encode(FORMAT, &Sealed { hash: self.hash, content })?)
     }
 
-    /// Loads a bundle: verifies every hash, decodes every model, checks that the parts fit and
-    /// runs the self-test.
+    /// Loads a bundle: verifies every hash, decodes every model, validates the classes and runs the
+    /// self-test.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let Sealed { hash, content } = codec::decode(FORMAT, bytes)?;
         if blake3::hash(&content) != hash {
@@ -270,7 +255,7 @@ impl Bundle {
         Ok(bundle)
     }
 
-    /// Re-scores the reference rows of every class and compares bit by bit.
+    /// Re-scores the reference rows of every class and compares the scores bit for bit.
     pub fn self_test(&self) -> Result<(), Error> {
         self.classes.iter().try_for_each(|(&class, models)| models.self_test(class))
     }

@@ -1,11 +1,11 @@
-//! From a detector's score to the probability that a benign event scores as high, and from a
-//! stated budget of false verdicts to the threshold on that probability.
+//! Maps a detector's score to the probability that a benign event scores at least as high, and a
+//! false positive budget to a threshold on that probability.
 //!
-//! The tail is −log10 p: 0 is ordinary, 3 is one benign event in a thousand. Up to the 95th
-//! percentile of held-out benign scores p is their empirical share; beyond it the excesses follow a
-//! generalised Pareto law (Pickands 1975), whose shape is estimated too: an exponential one told
-//! benign rows of a day later that they were one in 10^14. Which scores are held out, and whose
-//! verdict the threshold makes, is decided elsewhere.
+//! The tail score is −log10 p: 0 is ordinary, and 3 is one benign event in a thousand. Up to the
+//! 95th percentile of the held-out benign scores, p is empirical. Above it, the excesses follow a
+//! generalized Pareto distribution (Pickands 1975). The shape is estimated too, because an
+//! exponential tail rates benign rows from the next day as one in 10^14. The caller chooses the
+//! held-out scores and applies the threshold.
 
 use serde::{Deserialize, Serialize};
 
@@ -13,76 +13,72 @@ mod budget;
 mod taught;
 pub use budget::{Budget, EVENTS_PER_DAY};
 
-/// Held-out scores needed: with fewer, under three lie beyond the 95th percentile and their mean
-/// excess says nothing.
+/// Minimum number of held-out scores. With fewer, less than three lie above the 95th percentile and
+/// their mean excess is meaningless.
 pub const CALIBRATION_ROWS: usize = 60;
 
-/// Scores kept of the empirical part: a step between two is a thousandth of the rows, far finer
-/// than any budget, and a lookup stays within a few cache lines.
+/// Number of quantiles retained for the empirical part. Each step covers a thousandth of the rows,
+/// far finer than any budget, and a lookup touches only a few cache lines.
 pub const QUANTILES_KEPT: usize = 1_024;
 
-/// The greatest tail: no sample supports less than one event in 10^100, and sums stay finite.
+/// Maximum tail score. No sample supports less than one event in 10^100, and sums stay finite.
 pub const TAIL_MAX: f32 = 100.0;
 
-/// Where the parametric part starts.
+/// The quantile at which the parametric tail starts.
 const EMPIRICAL_SHARE: f64 = 0.95;
 
-/// Why scores could not be calibrated, or a budget not be read.
+/// An error from fitting a calibrator or parsing a budget.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
     /// Too few held-out scores.
     #[error("calibration needs {CALIBRATION_ROWS} held-out benign scores, got {0}")]
     TooFew(usize),
-    /// A score that is no number.
+    /// A score is NaN or infinite.
     #[error("score {index} of the held-out benign scores is {value}")]
     NotFinite {
-        /// Its place.
         index: usize,
-        /// What it is.
         value: f32,
     },
-    /// A budget that cannot be read.
+    /// A budget could not be parsed.
     #[error("`{text}` is no budget: {reason}; write 5/day, 10/million or 1%")]
     Budget {
-        /// What was written.
         text: String,
-        /// What is wrong with it.
         reason: &'static str,
     },
 }
 
-/// Excesses from which a shape is estimated; with fewer it is mostly prior.
+/// Minimum number of excesses for estimating the shape. With fewer, the prior dominates.
 const SHAPE_ROWS: usize = 20;
 
-/// The usual shape of benign scores' excesses on the sets of the study: between exponential and a
-/// tail without a variance (.5).
+/// Typical shape of benign excesses on the evaluation data sets: between exponential (0) and
+/// infinite variance (0.5).
 const SHAPE_PRIOR: f64 = 0.25;
 
-/// Beyond this an excess has hardly a mean, and no threshold would ever be reached.
+/// Above this shape the excesses barely have a mean, and no threshold would ever be reached.
 const SHAPE_MAX: f64 = 0.8;
 
-/// Below this a shape is exponential for all that an f64 can tell.
+/// Below this shape the distribution is exponential to within `f64` precision.
 const EXPONENTIAL: f64 = 1e-6;
 
-/// Turns scores into tails.
+/// Maps raw scores to tail scores.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "Parts", into = "Parts")]
 pub struct Calibrator {
     parts: Parts,
 }
 
-/// The serialised form.
+/// The serialized form of a calibrator.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Parts {
-    /// Held-out scores.
+    /// Number of held-out scores.
     rows: u64,
-    /// Scores, strictly ascending, the last one being the 95th percentile; each with its tail.
+    /// `(score, tail)` pairs in strictly ascending order. The last is the 95th percentile.
     knots: Vec<(f32, f32)>,
-    /// Tail just beyond the last knot.
+    /// Tail just above the last knot.
     beyond: f64,
-    /// Scale of the excesses over the last knot, in units of the score.
+    /// Scale of the excesses over the last knot, in score units.
     scale: f64,
-    /// Shape of the excesses: 0 is exponential, more is heavier.
+    /// Shape of the excesses: 0 is exponential, and larger values are heavier-tailed.
     shape: f64,
 }
 
@@ -116,7 +112,7 @@ impl TryFrom<Parts> for Calibrator {
 }
 
 impl Calibrator {
-    /// Learns from the scores of benign rows that the detector did not learn from, in any order.
+    /// Fits a calibrator to the scores of held-out benign rows, in any order.
     pub fn fit(scores: &[f32]) -> Result<Self, Error> {
         if scores.len() < CALIBRATION_ROWS {
             return Err(Error::TooFew(scores.len()));
@@ -124,7 +120,7 @@ impl Calibrator {
         if let Some(index) = scores.iter().position(|s| !s.is_finite()) {
             return Err(Error::NotFinite { index, value: scores[index] });
         }
-        // −0 and 0 are one score.
+        // Normalize −0 to 0.
         let mut sorted: Vec<f32> = scores.iter().map(|&s| s + 0.0).collect();
         sorted.sort_unstable_by(f32::total_cmp);
         let n = sorted.len();
@@ -138,13 +134,13 @@ impl Calibrator {
         Ok(Self { parts })
     }
 
-    /// Held-out scores that this was learnt from.
+    /// Returns the number of held-out scores used for fitting.
     pub fn rows(&self) -> u64 {
         self.parts.rows
     }
 
-    /// −log10 of the probability that a benign event scores as high. Never falls as the score
-    /// grows; from 0 to [`TAIL_MAX`]; 0 for what is no number.
+    /// Returns −log10 of the probability that a benign event scores at least `score`. The result is
+    /// monotonic and lies between 0 and [`MAX_TAIL`]. NaN maps to 0.
     pub fn tail(&self, score: f32) -> f32 {
         let knots = &self.parts.knots;
         let at = knots.partition_point(|k| k.0 < score);
@@ -165,8 +161,8 @@ impl Calibrator {
         (beyond + decades).min(f64::from(TAIL_MAX)) as f32
     }
 
-    /// A score whose tail is at least `tail`: the least kept one up to the 95th percentile, beyond
-    /// it the least that the score's type can tell.
+    /// Returns a score whose tail is at least `tail`: the lowest such knot up to the 95th
+    /// percentile, and above it the lowest such `f32`.
     pub fn score_at(&self, tail: f32) -> f32 {
         let knots = &self.parts.knots;
         if let Some(knot) = knots.get(knots.partition_point(|k| k.1 < tail)) {
@@ -185,10 +181,11 @@ impl Calibrator {
     }
 }
 
-/// Scale and shape of a generalised Pareto law for the excesses of `sorted[above..]` over `last`,
-/// by probability-weighted moments (Hosking, Wallis: "Parameter and quantile estimation for the
-/// generalized Pareto distribution", Technometrics 1987). Benign scores have heavier tails than an
-/// exponential; a shape keeps a few hundred rows from claiming one in a billion.
+/// Estimates the generalized Pareto scale and shape for the excesses of `sorted[above..]` over
+/// `last`, using probability-weighted moments (Hosking and Wallis, "Parameter and quantile
+/// estimation for the generalized Pareto distribution", Technometrics 1987). Benign scores are
+/// heavier-tailed than an exponential, and the shape stops a few hundred rows from supporting a
+/// one-in-a-billion claim.
 fn excesses(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     let mean = mean_excess(sorted, above, last);
     let beyond = &sorted[above..];
@@ -202,15 +199,15 @@ fn excesses(sorted: &[f32], above: usize, last: f32) -> (f64, f64) {
     });
     let second = weighted.sum::<f64>() / n;
     let raw = 2.0 - mean / (mean - 2.0 * second).max(mean * 1e-6);
-    // Few excesses tell little of the shape: the estimate is drawn to the usual one.
+    // Shrink the estimate toward the prior, because a few excesses barely constrain the shape.
     let drawn = (raw * n + SHAPE_PRIOR * SHAPE_ROWS as f64) / (n + SHAPE_ROWS as f64);
     let shape = drawn.clamp(0.0, SHAPE_MAX);
     (mean * (1.0 - shape), shape)
 }
 
-/// Mean excess of `sorted[above..]` over `last`. Where no score exceeds it, or by nothing that the
-/// type can hold, the scale comes from the body: an exponential falls from its median to its 95th
-/// percentile in ln 10 scales. A constant detector gets a scale relative to its one score.
+/// Returns the mean excess of `sorted[above..]` over `last`. If there is no representable excess,
+/// the scale comes from the body: the median and 95th percentile of an exponential are ln 10 scales
+/// apart. A constant detector gets a scale relative to its single score.
 fn mean_excess(sorted: &[f32], above: usize, last: f32) -> f64 {
     let last = f64::from(last);
     let beyond = &sorted[above..];
@@ -220,9 +217,9 @@ fn mean_excess(sorted: &[f32], above: usize, last: f32) -> f64 {
     if beyond.is_empty() { body.max(floor) } else { (sum / beyond.len() as f64).max(1e-30) }
 }
 
-/// At most about [`QUANTILES_KEPT`] of the distinct scores in `body` with the tail of each among
-/// `n`, (#{≥ s} + 1)/(n + 1). A score is left out only if the next kept one above it is within a
-/// thousandth of the rows, so a value with many ties always stays.
+/// Selects about [`MAX_QUANTILES`] distinct scores at most from `body`, each with its tail among
+/// `n` scores, from p = (#{≥ s} + 1)/(n + 1). A score is dropped only if the next retained score is
+/// within a thousandth of the rows, so heavily tied values are always retained.
 fn knots(body: &[f32], n: usize) -> Vec<(f32, f32)> {
     let step = n.div_ceil(QUANTILES_KEPT);
     let exact = body.chunk_by(|a, b| a == b).count() <= QUANTILES_KEPT;

@@ -1,52 +1,53 @@
-//! What would have had to be different: a small set of feature changes after which an event would
-//! not be a threat (after Wachter, Mittelstadt, Russell: "Counterfactual explanations without
-//! opening the black box", 2018).
+//! Counterfactual explanations: a small set of feature changes that would make an event benign
+//! (after Wachter, Mittelstadt and Russell, "Counterfactual explanations without opening the black
+//! box", 2018).
 //!
-//! The search moves one column after another to what is ordinary, the benign median or the most
-//! frequent value, the column that contributed most first, until the verdict flips. Then it takes
-//! back every change that was not needed, and moves each number as far back as the verdict allows,
-//! so that the answer tells where the border is. The answer is minimal in that no single change of
-//! it can be left out (while evaluations last), not that no other answer is smaller. Who scores,
-//! and by which quorum, is the caller's matter.
+//! The search sets one column at a time to its benign median or most frequent value, largest
+//! contributor first, until the verdict flips. It then reverts every unnecessary change and moves
+//! each number back as far as the verdict allows, which locates the decision boundary. The result
+//! is locally minimal: no single change can be dropped, provided that the evaluation budget lasts.
+//! A smaller set may still exist. The caller supplies the scoring function and quorum.
 
 use crate::encoder::Encoder;
 use serde::{Deserialize, Serialize};
 
-/// Evaluations that one search may spend: each scores one row with all voters, about 10 µs, and a
-/// schema of a hundred columns needs about two a column.
+/// Evaluation budget of one search. Each evaluation scores one row with all voters in about 10 µs,
+/// and a schema of 100 columns needs about two per column.
 pub const EVALUATIONS: usize = 256;
 
-/// Halvings that bring a number near the border: to a thirtieth of the way, on the scale of its
-/// encoded column; finer borders would pretend to an exactness that no reader needs.
+/// Number of bisection steps toward the boundary. Five reach about 1/30 of the encoded distance;
+/// more would suggest a precision that no reader needs.
 const HALVINGS: usize = 5;
 
-/// A feature's value.
+/// The value of one feature.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Value {
-    /// Of a numeric column, in its own unit.
+    /// A numeric value in the column's native unit.
     Number(f32),
-    /// Of a category column: the hash of its value.
+    /// The hash of a categorical value.
     Category(u64),
 }
 
-/// A change of one feature.
+/// A change to one feature.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
-    /// The encoded column: numeric ones first, then categories.
+    /// Index of the encoded column. Numeric columns come first, then categories.
     pub column: usize,
-    /// What the event has.
+    /// The observed value.
     pub from: Value,
-    /// What it would have had to have.
+    /// The counterfactual value.
     pub to: Value,
 }
 
-/// Finds changes that make the event benign, those of the greatest contributors first.
+/// Finds changes that make the event benign, largest contributors first.
 ///
-/// `raw` and `categories` are the event's row; `order` names encoded columns, the greatest
-/// contributors first, and the columns that it leaves out are tried last; `threat` says whether a
-/// row is still a threat. An empty list means that the row is none as it is; `None` that moving
-/// every column does not flip the verdict or that [`EVALUATIONS`] did not suffice.
+/// `raw` and `categories` are the event's row. `order` lists encoded columns by descending
+/// contribution, and unlisted columns are tried last. `classify` returns whether a row is still
+/// flagged.
+///
+/// Returns an empty list if the row is already benign. Returns `None` if changing every column does
+/// not flip the verdict, or if [`MAX_EVALUATIONS`] is exhausted.
 pub fn search(
     encoder: &Encoder,
     raw: &[f32],
@@ -94,8 +95,8 @@ pub fn search(
     Some(changes)
 }
 
-/// Takes changes back, the least contributors first, again and again until each is needed. Out of
-/// evaluations, what is left flips the verdict all the same.
+/// Repeatedly reverts unnecessary changes, smallest contributors first. If the evaluation budget
+/// runs out, the remaining changes still flip the verdict.
 fn prune(row: &mut Row, changes: &mut Vec<Change>, threat: &mut impl FnMut(&Row) -> Option<bool>) {
     loop {
         let before = changes.len();
@@ -114,8 +115,8 @@ fn prune(row: &mut Row, changes: &mut Vec<Change>, threat: &mut impl FnMut(&Row)
     }
 }
 
-/// Moves a changed number back towards what the event has, to the last place tried at which the
-/// row is benign.
+/// Bisects a numeric change toward the observed value, and keeps the last value at which the row is
+/// benign.
 fn retreat(
     encoder: &Encoder,
     row: &mut Row,
@@ -141,7 +142,7 @@ fn retreat(
     row.set(column, change.to);
 }
 
-/// The ordinary value of an encoded column.
+/// Returns the median or most frequent benign value of an encoded column.
 pub fn ordinary(encoder: &Encoder, numeric: usize, column: usize) -> Option<Value> {
     match column.checked_sub(numeric) {
         None => Some(Value::Number(encoder.baseline(column)[1])),
@@ -149,7 +150,7 @@ pub fn ordinary(encoder: &Encoder, numeric: usize, column: usize) -> Option<Valu
     }
 }
 
-/// The row as changed so far.
+/// The row with the changes applied so far.
 struct Row {
     raw: Vec<f32>,
     categories: Vec<u64>,
@@ -181,7 +182,7 @@ mod tests {
 
     const NUMERIC: usize = 4;
 
-    /// Medians are 50, the most frequent category is 7.
+    /// Returns an encoder with medians of 50 and a most frequent category of 7.
     fn encoder() -> Encoder {
         let numeric = (0..NUMERIC).map(|i| Numeric {
             name: format!("n{i}"),
@@ -206,15 +207,15 @@ mod tests {
 
     #[test]
     fn only_what_is_needed_is_changed() {
-        // A threat while both column 2 is large and the first category is odd.
+        // Flagged while column 2 is large and the first category is unusual.
         let rule = |raw: &[f32], kinds: &[u64]| raw[2] > 100.0 && kinds[0] == 3;
         let found = search(&encoder(), &RAW, &KINDS, &[0, 1, 2, 4], rule).unwrap();
         assert_eq!((found.len(), found[0].column), (1, 2));
         assert_eq!(found[0].from, Value::Number(800.0));
-        // The answer lies at the border, not at the median.
+        // The result lies at the boundary, not at the median.
         let Value::Number(to) = found[0].to else { panic!("{found:?}") };
         assert!((85.0..=100.0).contains(&to), "{to}");
-        // The category alone, when it contributed most.
+        // Only the category changes if it is the largest contributor.
         let found = search(&encoder(), &RAW, &KINDS, &[4, 0], rule).unwrap();
         assert_eq!(found, [Change { column: 4, from: Value::Category(3), to: Value::Category(7) }]);
     }
@@ -265,7 +266,7 @@ mod tests {
             least in 1usize..4,
             order in prop::collection::vec(0usize..8, 0..9),
         ) {
-            // A threat while fewer than `least` of the needed columns are ordinary.
+            // Flagged while fewer than `min_typical` of the needed columns are typical.
             let rule = |raw: &[f32], kinds: &[u64]| {
                 let ordinary = raw.iter().map(|&x| x == 50.0).chain(kinds.iter().map(|&k| k == 7));
                 ordinary.zip(need).filter(|&(o, n)| o && n).count() < least

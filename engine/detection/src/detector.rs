@@ -1,8 +1,8 @@
-//! The one trait that every detector implements, and what it answers.
+//! The interface that every detector implements.
 //!
-//! A [`Model`] is immutable, shared and part of an artifact; a [`Scorer`] is what one shard runs:
-//! the model with whatever per-entity state it keeps. To add a detector, implement both in
-//! `detectors/<name>.rs` and add its line to [`CATALOGUE`](crate::detectors::CATALOGUE).
+//! A [`Model`] is immutable, shared and stored in an artifact. A [`Scorer`] runs a model on one
+//! shard and owns any per-entity state. To add a detector, implement both in `detectors/<name>.rs`
+//! and add an entry to [`CATALOGUE`](crate::detectors::CATALOGUE).
 
 use crate::block::Block;
 use crate::observed::Observed;
@@ -11,36 +11,29 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::DetectorKind;
 
-/// Why a detector could not be trained, loaded or asked.
+/// An error from training, loading or running a detector.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Too little to learn from.
+    /// There are too few training rows.
     #[error("{detector} needs {needed} rows to learn, got {got}")]
     TooFewRows {
-        /// Who.
         detector: &'static str,
-        /// At least so many.
         needed: usize,
-        /// So many were there.
         got: usize,
     },
-    /// The block's columns are not those that the model was trained on.
+    /// The block's columns differ from those that the model was trained on.
     #[error("the model reads {expected} columns, the block has {got}")]
     Width {
-        /// Columns of the model.
         expected: usize,
-        /// Columns of the block.
         got: usize,
     },
-    /// The artifact's bytes are not such a model.
+    /// The artifact cannot be decoded.
     #[error("artifact: {0}")]
     Codec(#[from] threat::codec::Error),
-    /// The artifact decodes, but its content breaks the model's own rules.
+    /// The artifact decodes but violates the model's invariants.
     #[error("artifact is not a valid {detector}: {reason}")]
     Invalid {
-        /// Which model.
         detector: &'static str,
-        /// What is wrong.
         reason: String,
     },
     /// A fault injected by a test or a chaos experiment.
@@ -48,68 +41,64 @@ pub enum Error {
     Injected(String),
 }
 
-/// A detector's answer for one row.
+/// A detector's output for one row.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum RowScore {
-    /// Higher is more anomalous; any finite number.
+    /// Any finite number. Higher is more anomalous.
     Score(f32),
-    /// Nothing to say about this row.
+    /// The detector cannot score this row.
     Abstain,
 }
 
-/// How training is to go.
+/// Training options.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct TrainOptions {
-    /// Same rows and same seed give the same bytes.
+    /// The same rows and seed produce a byte-identical model.
     pub seed: u64,
 }
 
 /// A trained, immutable model.
 pub trait Model: Send + Sync + std::fmt::Debug {
-    /// Which detector this is.
     fn kind(&self) -> DetectorKind;
 
-    /// A fresh scorer without any entity's state.
+    /// Creates a scorer with no per-entity state.
     fn scorer(self: Arc<Self>) -> Box<dyn Scorer>;
 
-    /// Why one row scores as it does. Looks at that row alone.
+    /// Attributes a row's score to its columns, using only that row.
     fn explain(&self, block: &Block, row: usize) -> Explanation;
 
-    /// The steps to that score, in words for somebody who does not know the model.
+    /// Describes the steps that led to the score, in terms that need no knowledge of the model.
     fn path(&self, row: &Observed<'_>) -> Vec<String>;
 
-    /// The canonical bytes: equal models have equal bytes.
+    /// Returns the canonical encoding: equal models have equal bytes.
     fn encode(&self) -> Result<Vec<u8>, Error>;
 }
 
-/// A model at work in one shard.
+/// A model instance on one shard.
 pub trait Scorer: Send {
-    /// Scores every row of `block`, in order; `out` is cleared and then holds one answer a row.
-    /// What a row scores depends on the model, the row and its entity's earlier rows alone, never
-    /// on how rows were cut into blocks.
+    /// Clears `out` and appends one score per row of `block`, in order. A score depends only on the
+    /// model, the row and the entity's earlier rows, never on block boundaries.
     fn score(&mut self, block: &Block, out: &mut Vec<RowScore>) -> Result<(), Error>;
 }
 
-/// Why a row scores as it does.
+/// The attribution of a row's score to its columns.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Explanation {
-    /// The score that is explained.
     pub score: f32,
-    /// The score of a benign row, to which the contributions add up: `score = base + sum +
-    /// unattributed`.
+    /// The score of a benign row. `score = base + sum(contributions) + unattributed`.
     pub base: f32,
-    /// Encoded column and its share of the score, greatest first, zeros left out.
+    /// `(encoded column, contribution)` pairs, largest first, without zeros.
     pub contributions: Vec<(usize, f32)>,
     /// The part of the score that no column explains.
     pub unattributed: f32,
-    /// Encoded columns that were held against the account's own past: the share of its rows that
-    /// had this row's value.
+    /// For each encoded column that was compared with the account's own history, the fraction of
+    /// its rows that had this row's value.
     pub usual: BTreeMap<usize, f32>,
 }
 
 impl Explanation {
-    /// From each column's share of `score - base`: greatest first, zeros left out, and what
-    /// rounding left over unattributed.
+    /// Builds an explanation from each column's share of `score - base`. Sorts the shares, drops
+    /// zeros, and leaves the rounding error unattributed.
     pub fn of_shares(score: f32, base: f32, shares: &[f64]) -> Self {
         let mut contributions: Vec<(usize, f32)> =
             shares.iter().map(|&s| s as f32).enumerate().filter(|c| c.1 != 0.0).collect();
@@ -120,31 +109,30 @@ impl Explanation {
     }
 }
 
-/// Learns from benign rows with their `encoded` columns filled, in event order.
+/// A function that trains on encoded benign rows in event order.
 pub type Benign = fn(&Block, &TrainOptions) -> Result<Arc<dyn Model>, Error>;
 
-/// Learns from such rows of both sides; the second argument says which are attacks.
+/// A function that trains on encoded benign and attack rows. The second argument marks the attacks.
 pub type WithAttacks = fn(&Block, &[bool], &TrainOptions) -> Result<Arc<dyn Model>, Error>;
 
-/// What a detector learns from.
+/// A detector's training function.
 #[derive(Clone, Copy)]
 pub enum Train {
-    /// Benign rows alone.
+    /// Trains on benign rows only.
     Benign(Benign),
-    /// Labelled rows.
+    /// Trains on labelled rows.
     Labelled(WithAttacks),
 }
 
-/// A line of the catalogue.
+/// An entry in the detector catalogue.
 pub struct Entry {
-    /// Which detector.
     pub kind: DetectorKind,
-    /// What it sees, in a sentence.
+    /// One-sentence description of the detector.
     pub summary: &'static str,
-    /// The latest version of its artifact's bytes, which begin with theirs. It reads earlier ones.
+    /// The latest artifact format version. An artifact starts with its version byte, and earlier
+    /// versions remain readable.
     pub format: u8,
-    /// How it learns.
     pub train: Train,
-    /// Loads an artifact and checks its content.
+    /// Loads and validates an artifact.
     pub decode: fn(&[u8]) -> Result<Arc<dyn Model>, Error>,
 }

@@ -1,5 +1,5 @@
-//! The full explanation of a stored verdict: the voters' paths, the nearest benign rows, and the
-//! smallest change found that flips it. Made on request, since it costs a thousand scorings.
+//! The full explanation of a stored verdict: the voters' decision paths, the nearest benign rows,
+//! and a counterfactual. It is computed on demand, because it costs about a thousand scorings.
 
 use crate::blend::{Answer, Tails};
 use crate::block::Block;
@@ -14,65 +14,64 @@ use serde::{Deserialize, Serialize};
 use threat::verdict::Ballot;
 use threat::{DetectorKind, EventClass, Replay, Verdict};
 
-/// Benign rows shown as the nearest.
+/// Number of nearest benign rows shown.
 pub const NEAREST: usize = 3;
 
-/// How a voter came to its score.
+/// The steps by which a voter reached its score.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Path {
-    /// The voter.
     pub detector: DetectorKind,
-    /// Its steps, in words.
+    /// Human-readable steps.
     pub steps: Vec<String>,
-    /// Encoded column name and its share of the score, greatest first.
+    /// `(column name, contribution)` pairs, largest first.
     pub contributions: Vec<(String, f32)>,
     /// Part of the score that no column explains.
     pub unattributed: f32,
 }
 
-/// A benign row that the bundle remembers, with its distance.
+/// A benign reference row from the bundle, compared with the explained row.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Near {
     /// Mean absolute difference over the encoded columns.
     pub distance: f32,
-    /// The features that differ most: name, here, there.
+    /// The features that differ most, as `(name, observed value, benign value)`.
     pub differences: Vec<(String, f32, f32)>,
 }
 
-/// The dossier of one verdict.
+/// The full explanation of one verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Dossier {
-    /// How each voter decided.
+    /// One decision path per voter.
     pub paths: Vec<Path>,
     /// The nearest benign rows.
     pub nearest: Vec<Near>,
-    /// The changes that flip the voters' verdict; `None` when none was found within the limit,
-    /// empty when the voters took it for benign anyway.
+    /// The changes that flip the voters' verdict. `None` if the search found none within its
+    /// budget, and empty if the voters already consider the row benign.
     pub counterfactual: Option<Vec<Change>>,
     /// Names of the encoded columns, for the counterfactual.
     pub columns: Vec<String>,
 }
 
-/// What a verification found.
+/// The result of re-scoring a stored verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Verified {
-    /// Each voter: stored score, score now, equal bits.
+    /// `(voter, stored score, recomputed score, bits are equal)`.
     pub scores: Vec<(DetectorKind, f32, Option<f32>, bool)>,
-    /// The inputs hash to what the verdict says.
+    /// Whether the inputs match the hash in the verdict.
     pub inputs: bool,
 }
 
 impl Verified {
-    /// All scores and the inputs are equal, bit by bit.
+    /// Returns `true` if the inputs and all scores match bit for bit.
     pub fn holds(&self) -> bool {
         self.inputs && self.scores.iter().all(|s| s.3)
     }
 }
 
-/// Scores a stored verdict again and compares bits.
+/// Re-scores a stored verdict and compares the scores bit for bit.
 ///
 /// # Errors
-/// When the bundle does not fit the stored inputs.
+/// Fails if the bundle is incompatible with the stored inputs.
 pub fn verify(
     bundle: &Bundle,
     class: EventClass,
@@ -99,10 +98,10 @@ pub fn verify(
     Ok(Verified { scores, inputs: inputs == verdict.inputs })
 }
 
-/// Makes the dossier of a stored verdict under a budget.
+/// Builds the dossier of a stored verdict under `budget`.
 ///
 /// # Errors
-/// When the bundle does not fit the stored inputs.
+/// Fails if the bundle is incompatible with the stored inputs.
 pub fn dossier(
     bundle: &Bundle,
     class: EventClass,
@@ -138,7 +137,7 @@ pub fn dossier(
                 categories: categories.to_vec(),
                 ..replay.clone()
             };
-            // A row that cannot be scored is no threat that could be flipped.
+            // Treat a row that cannot be scored as not flagged.
             answer(bundle, class, &changed, budget).is_ok_and(|a| a.is_some_and(|a| a.threat))
         },
     );
@@ -150,7 +149,7 @@ pub fn dossier(
     })
 }
 
-/// Columns by their part in the voters' scores, greatest first, then all others.
+/// Returns all columns, ordered by descending contribution to the voters' scores.
 fn order(models: &ClassModels, block: &Block, class: EventClass) -> Vec<usize> {
     let mut shares = vec![0.0f32; block.schema.width()];
     for detector in asked(class) {
@@ -166,11 +165,11 @@ fn order(models: &ClassModels, block: &Block, class: EventClass) -> Vec<usize> {
     order
 }
 
-/// What the ensemble says of a stored finding's inputs under a budget; `None` when fewer than two
-/// voters have something to say.
+/// Returns the ensemble's decision for stored inputs under `budget`, or `None` if fewer than two
+/// voters voted.
 ///
 /// # Errors
-/// When the bundle does not fit the inputs.
+/// Fails if the bundle is incompatible with the inputs.
 pub fn answer(
     bundle: &Bundle,
     class: EventClass,
@@ -182,10 +181,10 @@ pub fn answer(
     Ok(models.ensemble.answer(&tails, thresholds(models, budget)))
 }
 
-/// What each detector says of a stored finding's inputs.
+/// Returns each detector's tail score for stored inputs.
 ///
 /// # Errors
-/// When the bundle does not fit the inputs.
+/// Fails if the bundle is incompatible with the inputs.
 pub fn tails(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Tails, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let (scores, _) = rescore(bundle, class, replay)?;

@@ -1,37 +1,37 @@
-//! Drift: do the scores of benign events still come as they came in training?
+//! Drift detection: tests whether benign scores still follow their training distribution.
 //!
-//! Each score becomes a probability p by its calibration; while nothing has changed, p is uniform.
-//! Against that a handful of bets is placed, each of which would win by some change: scores moved
-//! up or down, spread out or drew together, or grew a heavy tail. The wealth of a bet that is
-//! opened anew at every observation is a Shiryaev-Roberts statistic, and the mean of several is
-//! again one: it reaches `run_length` no sooner, on average, than after `run_length` observations
-//! without a change (e-detectors: Shin, Ramdas, Rinaldo, "E-detectors: a nonparametric framework
-//! for sequential change detection", 2022). So the rate of false alarms is stated, not tuned.
+//! Calibration maps each score to a p-value, which is uniform while nothing has changed. Several
+//! bets are placed against uniformity, one per kind of change: a shift up or down, a wider or
+//! narrower spread, or a heavier tail. The wealth of a bet that restarts at every observation is a
+//! Shiryaev-Roberts statistic, and so is the mean of several. Without a change, it takes on average
+//! at least `run_length` observations to reach `run_length` (Shin, Ramdas and Rinaldo,
+//! "E-detectors: a nonparametric framework for sequential change detection", 2022). The false alarm
+//! rate is therefore specified, not tuned.
 //!
-//! What is fed must be nearly independent: feed an entity's burst once.
+//! Observations must be nearly independent, so feed a burst from one entity only once.
 
 mod monitor;
 pub use monitor::{Drift, Monitor};
 
 use serde::{Deserialize, Serialize};
 
-/// Sizes of the bets on place and on spread: small ones win slowly by small changes. A calibration
-/// on a thousand rows errs, which a stake s pays for: the mean of p is off by 0.9% (a standard
-/// deviation), which wins s·1.8% an observation, while the variance of p costs s²/6. From a half
-/// on, not even four such deviations pay.
+/// Stakes of the location and spread bets. Small stakes detect small changes, slowly. Calibrating
+/// on 1,000 rows leaves an error of 0.9% (one standard deviation) in the mean of p. That earns a
+/// stake s about s·1.8% per observation, while the variance of p costs s²/6. At s ≥ 0.5, even four
+/// standard deviations of error do not pay.
 const STAKES: [f64; 3] = [0.5, 0.7, 0.9];
 
-/// Bets: up and down, apart and together for each stake, and one on a heavy tail.
+/// Number of bets: up, down, wider and narrower for each stake, plus one on a heavy tail.
 const BETS: usize = 4 * STAKES.len() + 1;
 
-/// The least probability that counts: one score without measure must not decide alone.
+/// Floor on p-values, so that one extreme score cannot raise an alarm alone.
 const LEAST: f64 = 1e-4;
 
-/// Observations without an alarm that are due on average while nothing changes: with a thousand
-/// observations an hour, one false alarm in forty days.
+/// Average run length between false alarms. At 1,000 observations per hour, that is one false alarm
+/// in 40 days.
 pub const RUN_LENGTH: f64 = 1e6;
 
-/// What has changed about the scores.
+/// The kind of change in the score distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Change {
@@ -39,44 +39,44 @@ pub enum Change {
     Higher,
     /// Lower than in training.
     Lower,
-    /// Both ends are more frequent.
+    /// Both extremes are more frequent.
     Wider,
-    /// Both ends are less frequent.
+    /// Both extremes are less frequent.
     Narrower,
-    /// The highest are more frequent.
+    /// The highest scores are more frequent.
     HeavierTail,
 }
 
-/// A change was found.
+/// A detected change in the score distribution.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Alarm {
-    /// Observations since the watch began or was last reset.
+    /// Number of observations since the detector was created or last reset.
     pub observations: u64,
-    /// The likeliest kind of change: the bet that won most.
+    /// The most likely kind of change, taken from the wealthiest bet.
     pub change: Change,
-    /// Observations since the winning bets were last nearly broke: about when the change began.
+    /// Estimated number of observations since the change: the time since the winning bet was last
+    /// near its initial wealth.
     pub since: u64,
 }
 
-/// Watches one stream of probabilities.
+/// A change detector for one stream of p-values.
 #[derive(Clone, Debug)]
 pub struct Watch {
     run_length: f64,
     wealth: [f64; BETS],
-    /// Observation at which each bet's wealth was last no more than that of a bet just opened.
+    /// For each bet, the last observation at which its wealth was no higher than that of a new bet.
     poor: [u64; BETS],
     observations: u64,
 }
 
 impl Watch {
-    /// A watch with that mean number of observations between false alarms; at least 1.
+    /// Creates a detector with the given average run length between false alarms, at least 1.
     pub fn new(run_length: f64) -> Self {
         let run_length = run_length.max(1.0);
         Self { run_length, wealth: [0.0; BETS], poor: [0; BETS], observations: 0 }
     }
 
-    /// Takes the probability that a benign event scores as high, and starts over after an alarm.
-    /// What is no number says nothing.
+    /// Observes a p-value and resets after an alarm. NaN is ignored.
     pub fn observe(&mut self, p: f64) -> Option<Alarm> {
         if p.is_nan() {
             return None;
@@ -105,7 +105,7 @@ impl Watch {
     }
 }
 
-/// What each bet pays on `p`; each has a mean of 1 over a uniform one.
+/// Returns each bet's payoff for `p`. Every payoff has mean 1 under a uniform `p`.
 fn factors(p: f64) -> [f64; BETS] {
     // Both have a mean of 0 over a uniform p, and lie between -1 and 1.
     let (place, spread) = (1.0 - 2.0 * p, 4.0 * (p - 0.5).abs() - 1.0);
@@ -116,7 +116,7 @@ fn factors(p: f64) -> [f64; BETS] {
         all[4 * i + 2] = 1.0 + stake * spread;
         all[4 * i + 3] = 1.0 - stake * spread;
     }
-    // The density ½·p^(-½), as a power bet (Vovk 2021), scaled for the probabilities cut off.
+    // A power bet with density ½·p^(-½) (Vovk 2021), allowing for the clamped p-values.
     all[BETS - 1] = 0.5 / p.sqrt();
     all
 }
@@ -136,7 +136,7 @@ mod tests {
     use super::*;
     use threat::entropy::Rng;
 
-    /// Observations until the first alarm, at most `most`.
+    /// Returns the first alarm within `limit` observations.
     fn first(
         seed: u64,
         run_length: f64,
@@ -165,7 +165,7 @@ mod tests {
     fn false_alarms_are_rarer_than_stated() {
         let (runs, most, stated) = (200, 2_000, 10_000.0);
         let alarms = (0..runs).filter(|&s| first(s, stated, most, Rng::unit).is_some()).count();
-        // Within a fifth of the stated length no more than a fifth of the runs may alarm.
+        // At most a fifth of the runs may alarm within a fifth of the run length.
         assert!(alarms <= 40, "{alarms} of {runs}");
     }
 

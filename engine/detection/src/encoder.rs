@@ -1,12 +1,11 @@
-//! From features in their own units to the columns that detectors read: numbers by signed log,
-//! standardised and clipped, in the mean with their rank among the training rows (`amount`);
-//! categories by surprisal, −ln of their smoothed training frequency (`table`).
+//! Encodes raw features into detector inputs. A number becomes the mean of its standardized,
+//! clipped signed logarithm and its rank among the training rows (`numeric`). A category becomes
+//! its surprisal, −ln of its smoothed training frequency (`table`).
 //!
-//! The encoder also keeps what explanations compare with: quantiles of each number and how often
-//! each category value occurred. It reads nothing but the row it encodes, so a row encodes to the
-//! same bits alone and in a matrix. Logarithms are computed here with basic IEEE operations alone,
-//! so that the bits are also the same on every machine. What a column means is the schema's
-//! matter, what an encoded row scores the detectors'.
+//! The encoder also stores the baselines that explanations use: quantiles for numbers and
+//! frequencies for categories. Each row is encoded independently, so it gives the same bits alone
+//! and in a matrix. Logarithms use only basic IEEE operations, so the bits are also identical on
+//! every machine.
 
 use crate::schema::{Group, Schema};
 use ndarray::{Array2, ArrayView2};
@@ -19,7 +18,7 @@ pub use amount::{BASELINE, CLIP, DEVIATION_FLOOR};
 pub use table::CATEGORY_VALUES;
 use table::CategoryCode;
 
-/// What was learnt about the columns of one schema from benign rows.
+/// Per-column statistics for one schema, fitted to benign rows.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "Parts", into = "Parts")]
 pub struct Encoder {
@@ -28,7 +27,7 @@ pub struct Encoder {
     rows: u64,
 }
 
-/// The serialised form: columns in schema order, category values sorted by hash.
+/// The serialized form: columns in schema order, category values sorted by hash.
 #[derive(Serialize, Deserialize)]
 struct Parts {
     rows: u64,
@@ -60,9 +59,9 @@ impl TryFrom<Parts> for Encoder {
 }
 
 impl Encoder {
-    /// Learns from benign rows: `raw` is `rows x schema.numeric`, `categories` is
-    /// `rows x schema.categories`. Values that are not numbers count as 0. Without rows, every
-    /// number encodes to 0 and every category to the surprisal of one value unseen.
+    /// Fits an encoder to benign rows. `raw` is `rows x schema.numeric` and `categories` is `rows x
+    /// schema.categories`. NaN counts as 0. With no rows, every number encodes to 0 and every
+    /// category is treated as unseen.
     pub fn fit(schema: &Schema, raw: &Array2<f32>, categories: &Array2<u64>) -> Self {
         debug_assert_eq!(raw.ncols(), schema.numeric.len());
         debug_assert_eq!(categories.ncols(), schema.categories.len());
@@ -70,7 +69,7 @@ impl Encoder {
         let rows = raw.nrows() as u64;
         let categories = categories.columns().into_iter().zip(&schema.categories);
         let categories = categories.map(|(values, c)| match c.group {
-            // Without counts every value encodes to 0.
+            // With no counts, every value encodes to 0.
             Group::Identity => CategoryCode::fit(Vec::new()),
             _ => CategoryCode::fit(values.to_vec()),
         });
@@ -78,11 +77,12 @@ impl Encoder {
         Self { numeric, categories, rows }
     }
 
-    /// Encodes rows: `rows x (numeric + categories)`.
+    /// Encodes rows into a `rows x (numeric + categories)` matrix.
     pub fn encode(&self, raw: ArrayView2<f32>, categories: ArrayView2<u64>) -> Array2<f32> {
         let width = self.width();
         let mut out = vec![0.0f32; raw.nrows() * width];
-        // Column by column: its table stays in the cache, and whether it is 0 can be foreseen.
+        // Work column by column, which keeps each table in cache and makes the zero check
+        // predictable.
         for (at, (column, code)) in raw.columns().into_iter().zip(&self.numeric).enumerate() {
             out.chunks_exact_mut(width).zip(column).for_each(|(row, x)| row[at] = code.encode(*x));
         }
@@ -95,7 +95,7 @@ impl Encoder {
         Array2::from_shape_vec(shape, out).unwrap_or_else(|_| Array2::zeros(shape))
     }
 
-    /// Encodes one row into `out`, which is [`width`](Self::width) long.
+    /// Encodes one row into `out`, which must have [`width`](Self::width) elements.
     pub fn encode_row(&self, raw: &[f32], categories: &[u64], out: &mut [f32]) {
         let (numbers, surprisals) = out.split_at_mut(self.numeric.len().min(out.len()));
         for ((out, &x), code) in numbers.iter_mut().zip(raw).zip(&self.numeric) {
@@ -106,69 +106,70 @@ impl Encoder {
         }
     }
 
-    /// Encodes one amount of numeric column `column`; 0 for a column that is not numeric.
+    /// Encodes one value of a numeric column. Returns 0 if the column is not numeric.
     pub fn encode_numeric(&self, column: usize, x: f32) -> f32 {
         self.numeric.get(column).map_or(0.0, |n| n.encode(x))
     }
 
-    /// Encoded columns: numeric ones, then one for each category.
+    /// Returns the number of encoded columns: the numeric ones, then one per category.
     pub fn width(&self) -> usize {
         self.numeric.len() + self.categories.len()
     }
 
-    /// Numeric columns.
+    /// Returns the number of numeric columns.
     pub fn numeric(&self) -> usize {
         self.numeric.len()
     }
 
-    /// Rows that this was learnt from.
+    /// Returns the number of training rows.
     pub fn rows(&self) -> u64 {
         self.rows
     }
 
-    /// Whether this encodes rows of `schema`, as far as the number of columns tells.
+    /// Returns `true` if the column counts match `schema`.
     pub fn fits(&self, schema: &Schema) -> bool {
         self.numeric.len() == schema.numeric.len()
             && self.categories.len() == schema.categories.len()
     }
 
-    /// The 5, 50 and 95% quantiles of a numeric column's training values, in its own unit; zeros
-    /// for a column that is not numeric.
+    /// Returns the 5th, 50th and 95th percentiles of a numeric column's training values, in its
+    /// native unit. Returns zeros if the column is not numeric.
     pub fn baseline(&self, column: usize) -> [f32; 3] {
         self.numeric.get(column).map_or([0.0; 3], |n| n.stored.quantiles)
     }
 
-    /// Share of training rows with that value in category column `column` (counted from the first
-    /// category); 0 for an unseen value.
+    /// Returns the training frequency of a value, or 0 if it is unseen. `column` counts from the
+    /// first category.
     pub fn frequency(&self, column: usize, hash: u64) -> f32 {
         let count = self.categories.get(column).map_or(0, |c| c.count(hash));
         if self.rows == 0 { 0.0 } else { (count as f64 / self.rows as f64) as f32 }
     }
 
-    /// The most frequent training value of category column `column` (counted from the first
-    /// category), the smaller hash of equally frequent ones; `None` when no row was seen.
+    /// Returns the most frequent training value, or `None` if there were no rows. Ties go to the
+    /// smaller hash. `column` counts from the first category.
     pub fn most_frequent(&self, column: usize) -> Option<u64> {
         self.categories.get(column).and_then(CategoryCode::most_frequent)
     }
 
-    /// The amount, in the feature's own unit, that encodes to `encoded` in numeric column
-    /// `column`; the constant of a constant column; 0 for a column that is not numeric.
+    /// Returns the native value that encodes to `encoded` in a numeric column. Returns the constant
+    /// for a constant column, and 0 if the column is not numeric.
     pub fn decode_numeric(&self, column: usize, encoded: f32) -> f32 {
         self.numeric.get(column).map_or(0.0, |n| n.decode(encoded))
     }
 }
 
-/// sign(x)·ln(1 + |x|) of a finite number.
+/// Returns sign(x)·ln(1 + |x|) for a finite `x`.
 pub(crate) fn signed_log(x: f32) -> f64 {
     ln_from_one(1.0 + f64::from(x.abs())).copysign(f64::from(x))
 }
 
-/// ln(y) for a finite `y` ≥ 1, within 1e-11 relative, by basic operations alone: y = m·2^e with m
-/// around 1, then ln m = 2·artanh((m − 1)/(m + 1)) by its series.
+/// Returns ln(y) for a finite `y` ≥ 1, with a relative error below 1e-11, using only basic
+/// operations. Writes y = m·2^e with m near 1, and evaluates the series for ln m = 2·artanh((m −
+/// 1)/(m + 1)).
 pub(crate) fn ln_from_one(y: f64) -> f64 {
     const SQRT_HALF: u64 = 0x3fe6_a09e_667f_3bcd;
     let bits = y.to_bits();
-    // Counted from √½, so that m lies in [√½, √2) and small arguments lose nothing.
+    // Offset by √½, so that m lies in [√½, √2) and small arguments lose no precision.
     let exponent = (bits.wrapping_sub(SQRT_HALF) as i64 >> 52) as i32;
     let m = f64::from_bits(bits.wrapping_sub((exponent as i64 as u64) << 52));
     let s = (m - 1.0) / (m + 1.0);

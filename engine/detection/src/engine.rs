@@ -1,5 +1,5 @@
-//! One shard's path from events to verdicts, called straight: the yardstick that the actor path is
-//! measured against, and what tests, training and replay use.
+//! One shard's pipeline from events to verdicts, as direct calls. It is the baseline for the actor
+//! pipeline, and is used by tests, training and replay.
 
 use crate::bundle::Bundle;
 use crate::calibration::Budget;
@@ -12,7 +12,7 @@ use std::sync::Arc;
 use threat::verdict::Absence;
 use threat::{DetectorKind, EventBatch, Verdict};
 
-/// A shard without actors.
+/// A detection shard that runs without actors.
 pub struct Engine {
     featurizer: Featurizer,
     scorers: Vec<Scorers>,
@@ -21,7 +21,7 @@ pub struct Engine {
 }
 
 impl Engine {
-    /// Empty state within `limits`.
+    /// Creates an engine with empty state, bounded by `limits`.
     pub fn new(limits: Limits, rules: Arc<RuleSet>, budget: Budget) -> Self {
         Self {
             featurizer: Featurizer::new(limits),
@@ -31,21 +31,22 @@ impl Engine {
         }
     }
 
-    /// What changed of entities since this was last called (see [`Featurizer::take_changed`]).
-    /// Detectors hold nothing else of them: a sequence's state is a function of the tokens.
+    /// Returns the entity state that changed since the last call; see [`Featurizer::take_changed`].
+    /// Detectors have no state to add, because a sequence state is a function of the tokens.
     pub fn take_changed(&mut self) -> Vec<Piece> {
         self.featurizer.take_changed()
     }
 
-    /// Goes on with a piece of another engine.
+    /// Restores a state entry from another engine.
     ///
     /// # Errors
-    /// When it is no such state; nothing is changed then.
+    /// Fails without changing anything if the entry is invalid.
     pub fn restore(&mut self, piece: &Piece) -> Result<(), state::Error> {
         self.featurizer.restore(piece)
     }
 
-    /// Verdicts for the given rows of a batch, in order.
+    /// Returns the features, verdicts and correlation inputs for the given rows of a batch, in
+    /// order.
     pub fn process(
         &mut self,
         batch: &Arc<EventBatch>,
@@ -66,7 +67,7 @@ impl Engine {
     }
 }
 
-/// What rules match of each row.
+/// Evaluates `rules` on each row.
 pub fn matches(rules: &RuleSet, features: &FeatureBatch) -> Vec<Matched> {
     features
         .rows

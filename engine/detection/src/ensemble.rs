@@ -1,9 +1,8 @@
-//! The ensemble vote: two of the three detectors named for an event's class agree, or the rules
-//! decide.
+//! The ensemble vote: an event is flagged if two of its class's three detectors agree, or by rules.
 //!
-//! Each voter's score becomes a calibrated tail, and `blend` makes one answer of them. With one
-//! voter missing or abstaining both others must agree; with fewer, the rules decide alone and the
-//! verdict says so. This is a vote of models, not consensus.
+//! Each voter's score is calibrated to a tail, and `blend` combines the tails. If one voter is
+//! missing or abstains, the other two must agree. With fewer than two voters, the rules decide
+//! alone and the verdict records that. This is model voting, not distributed consensus.
 
 use crate::blend::Tails;
 use crate::block::Block;
@@ -22,27 +21,27 @@ use threat::{
     Ballot, DetectorKind, Event, EventClass, RuleHit, Severity, Verdict, VerdictSource, Vote,
 };
 
-/// After so many events of one kind from one source a further one is no news: its tails stay under
-/// the threshold, whatever the budget, and at most [`REPEAT_TAIL`], which turns a flood into one
-/// threat.
+/// Number of similar events from one source after which further ones count as repeats. A repeat's
+/// tails are capped below the threshold for any budget, and at [`MAX_REPEAT_TAIL`], so a flood
+/// yields one finding.
 pub const REPEAT_LIMIT: u32 = 20;
 
-/// Tail of a repeated event at most: one in fifty. All voters together are that far out less often,
-/// so that a flood still ranks near the top, and what is rare as well as odd ranks above it.
+/// Maximum tail of a repeated event: one in 50. All voters reach it together less often than that,
+/// so a flood still ranks near the top, below events that are both rare and anomalous.
 pub const REPEAT_TAIL: f32 = 1.7;
 
-/// A rule of this level or above makes a threat without the voters.
+/// A rule of at least this severity flags an event without the voters.
 pub const RULE_THREAT: Severity = Severity::Medium;
 
-/// From which level on a rule makes a threat of an event. What a host writes down is told from
-/// [`Severity::Low`] on: an administrator may have done it, and several such things on one host are
-/// how most intrusions look. So is what a scanner of the house does day after day.
+/// Returns the minimum rule severity that flags `event`. It is [`Severity::Low`] for host logs: a
+/// single match may be an administrator, but most intrusions appear as several such matches on one
+/// host. The same applies to the daily activity of an in-house vulnerability scanner.
 pub fn rule_threat(event: &Event, window: &WindowValues) -> Severity {
     let scans = Role::of(window.get(WindowField::SrcRole)) == Role::Scanner;
     if event.is_by_host() || scans { Severity::Low } else { RULE_THREAT }
 }
 
-/// The three voters of a class of events.
+/// Returns the three voters of an event class.
 pub const fn voters(class: EventClass) -> [DetectorKind; 3] {
     use DetectorKind::{Bayes, Forest, Neighbours, Sequence, Users};
     match class {
@@ -58,25 +57,24 @@ pub const fn voters(class: EventClass) -> [DetectorKind; 3] {
     }
 }
 
-/// The detectors that score a class of events: its voters, and the one that learns from labels.
+/// Returns the detectors that score an event class: its voters and the supervised detector.
 pub const fn asked(class: EventClass) -> [DetectorKind; 4] {
     let [a, b, c] = voters(class);
     [a, b, c, DetectorKind::Labelled]
 }
 
-/// What each detector answered to one feature batch.
+/// Each detector's result for one feature batch.
 pub type Answers = BTreeMap<DetectorKind, Result<BatchScores, Absence>>;
 
-/// The decision maker of one shard.
+/// Turns detector scores and rule hits into verdicts for one shard.
 pub struct Ensemble {
     budget: Budget,
     bundle: u64,
-    /// By class: the ensemble's threshold as a decisive tail, and as a calibrated one.
+    /// Per class, the threshold as an uncalibrated decision statistic and as a calibrated tail.
     thresholds: BTreeMap<EventClass, (f32, f32)>,
 }
 
 impl Ensemble {
-    /// Decides within `budget`.
     pub const fn new(budget: Budget) -> Self {
         Self { budget, bundle: 0, thresholds: BTreeMap::new() }
     }
@@ -93,7 +91,7 @@ impl Ensemble {
             .collect();
     }
 
-    /// One verdict for each row of the batch, in order. `hits` holds the rules that matched each
+    /// Returns one verdict per row of the batch, in order. `hits` holds the rules that matched each
     /// row.
     pub fn decide(
         &mut self,
@@ -125,7 +123,7 @@ impl Ensemble {
                 let labelled = models.zip(limits).and_then(|(models, (raw, _))| {
                     labelled(models, answers, (index, row), repeats, raw)
                 });
-                // Rows of a table have no events, and meet no rules.
+                // Rows from a table have no events, so no rules apply.
                 let event = features.batch.events.get(features.rows[at] as usize);
                 let least =
                     event.map_or(RULE_THREAT, |event| rule_threat(event, &features.windows[at]));
@@ -140,7 +138,7 @@ impl Ensemble {
                 ));
             }
         }
-        // Every row is in exactly one block, so none is without a verdict.
+        // Every row is in exactly one block, so every row has a verdict.
         verdicts.into_iter().flatten().collect()
     }
 
@@ -149,7 +147,7 @@ impl Ensemble {
     }
 }
 
-/// The thresholds of a class under a budget: (decisive tail, calibrated tail).
+/// Returns a class's thresholds under `budget`, as `(decision statistic, calibrated tail)`.
 pub fn thresholds(models: &ClassModels, budget: &Budget) -> (f32, f32) {
     let tail = budget.threshold_tail(models.events_per_day());
     (models.ensemble.decision.score_at(tail), tail)
@@ -186,7 +184,7 @@ fn capped(tail: f32, repeats: u32, threshold: f32) -> f32 {
     if repeats < REPEAT_LIMIT { tail } else { tail.min(REPEAT_TAIL).min(threshold.next_down()) }
 }
 
-/// The labelled detector's tail, where it answered and counts.
+/// Returns the supervised detector's tail, if it produced a score and has a nonzero weight.
 fn labelled(
     models: &ClassModels,
     answers: &Answers,
@@ -240,7 +238,7 @@ fn verdict(
     verdict
 }
 
-/// What the voters and the labelled detector said, as tails.
+/// Collects the tails of the voters and the supervised detector.
 pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
     let voters = votes.iter().filter_map(|vote| match vote.ballot {
         Ballot::Voted { tail, .. } => Some((vote.detector, tail)),
@@ -249,8 +247,8 @@ pub fn tails(votes: &[Vote; 3], labelled: Option<f32>) -> Tails {
     Tails { voters: voters.collect(), labelled }
 }
 
-/// Sets severity, and lets rules of level `least` ([`rule_threat`]) and above make a threat. Called
-/// again when a correlation adds a hit.
+/// Sets the verdict's severity, and flags it if a rule reaches `min_severity` (see
+/// [`min_rule_severity`]). Called again when a correlation adds a hit.
 pub fn settle(verdict: &mut Verdict, threshold: f32, least: Severity) {
     let by_voters = verdict.source == VerdictSource::Ml && verdict.threat;
     let ml = match verdict.score - threshold {
@@ -264,7 +262,7 @@ pub fn settle(verdict: &mut Verdict, threshold: f32, least: Severity) {
     let rules = rules.max().unwrap_or_default();
     verdict.threat |= rules >= least;
     verdict.severity = verdict.severity.max(match (ml, rules) {
-        // Voters and a rule that agree are worth a level more than either.
+        // Agreement between the voters and a rule raises the severity by one level.
         (m, r) if m > Severity::Informational && r >= RULE_THREAT => raise(m.max(r)),
         (m, r) => m.max(r),
     });
@@ -274,7 +272,7 @@ fn raise(severity: Severity) -> Severity {
     Severity::ALL[(severity.id() as usize).min(Severity::ALL.len() - 1)]
 }
 
-/// Hash of everything the voters saw of a row.
+/// Returns a hash of all the inputs that the voters read from a row.
 pub fn inputs_hash(block: &Block, row: usize) -> u64 {
     let mut h = mix64(u64::from(block.token[row]));
     for v in block.raw.row(row) {
@@ -307,7 +305,8 @@ mod tests {
 
     #[test]
     fn the_table_of_votes() {
-        // Two of three; two of two; never one; the score agrees with the vote in every case.
+        // Two of three or two of two flag an event, one never does, and the score always agrees
+        // with the vote.
         let cases = [
             ([Some(5.0), Some(4.0), Some(0.1)], Some(true)),
             ([Some(5.0), Some(2.9), Some(0.1)], Some(false)),

@@ -1,8 +1,8 @@
-//! What is left of a verdict after the exceptions that people made.
+//! Applies user-defined exceptions to verdicts.
 //!
-//! They come last: what an exception hides has taught no model that it is benign, and the rules and
-//! votes that it does not name still make a threat. An exception ends by event time, so that a log
-//! gives the same findings whenever it is read, and on whichever node.
+//! Exceptions are applied last. A suppressed event does not train any model as benign, and rules
+//! and votes that an exception does not cover can still flag it. Exceptions expire by event time,
+//! so a log yields the same findings whenever and wherever it is analyzed.
 
 mod finding;
 
@@ -16,14 +16,14 @@ use threat::entity::Entity;
 use threat::exception::{Exception, ExceptionId, MODELS};
 use threat::{Event, Host, Severity, Text, Verdict, VerdictSource};
 
-/// A host by name, or addresses.
+/// Matches a host by name or by network.
 #[derive(Clone, Debug, PartialEq)]
 enum Place {
     Name(Text),
     Net(IpNet),
 }
 
-/// The network that a text names, if it does; an address is the network of itself.
+/// Parses a CIDR network, or an address as a single-host network.
 pub fn network(text: &str) -> Option<IpNet> {
     let net = text.parse::<IpNet>().map(|net| net.trunc()).ok();
     net.or_else(|| text.parse::<IpAddr>().ok().map(|a| IpNet::from(a.to_canonical())))
@@ -52,11 +52,11 @@ struct One {
 }
 
 impl One {
-    /// Whether it is for this event, apart from its rules.
+    /// Returns `true` if the exception's scope covers this event, ignoring its rule list.
     fn is_for(&self, event: &Event, blamed: &Entity) -> bool {
         let host = |place: &Place| match blamed {
             Entity::Host(host) => place.holds(host),
-            // A log that names nobody stands for its host.
+            // A log that names no entity stands for its host.
             Entity::Source(name) => place.holds(&Host::Name(name.clone())),
             Entity::User(_) => event.src.as_ref().is_some_and(|src| place.holds(&src.host)),
         };
@@ -76,21 +76,21 @@ impl One {
     }
 }
 
-/// What exceptions left of a verdict that was a threat.
+/// A flagged verdict after exceptions have been applied.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Left {
-    /// The verdict without what they hide; a threat if something else makes it one.
+    /// The verdict without the suppressed rules and votes. It stays flagged if the remainder
+    /// suffices.
     pub verdict: Verdict,
-    /// Those that hid something.
+    /// The exceptions that suppressed something.
     pub by: Vec<ExceptionId>,
 }
 
-/// All exceptions that hold.
+/// The set of active exceptions.
 #[derive(Clone, Debug, Default)]
 pub struct Exceptions(Vec<One>);
 
 impl Exceptions {
-    /// Of these.
     pub fn new(exceptions: impl IntoIterator<Item = Exception>) -> Self {
         let one = |exception: Exception| One {
             id: exception.id(),
@@ -101,19 +101,20 @@ impl Exceptions {
         Self(exceptions.into_iter().map(one).collect())
     }
 
-    /// Each with its id.
+    /// Returns each exception with its ID.
     pub fn all(&self) -> impl Iterator<Item = (ExceptionId, &Exception)> {
         self.0.iter().map(|one| (one.id, &one.exception))
     }
 
-    /// Whether what the models say of an event is not to be reported.
+    /// Returns `true` if an exception suppresses the models' vote on this event.
     pub fn hide_models(&self, event: &Event, verdict: &Verdict) -> bool {
         self.0.iter().any(|one| one.names(MODELS) && one.is_for(event, &blamed(event, verdict)))
     }
 
-    /// What is left of a verdict on an event, if any exception hides some of it. Rules of level
-    /// `least` and above make a threat, as [`settle`] has it. `threshold` is the
-    /// calibrated one of its class, from which on the models' vote makes a threat.
+    /// Applies the exceptions to a verdict. Returns `None` if nothing is suppressed.
+    ///
+    /// Rules of at least `min_severity` flag the event, as in [`finalize_verdict`]. `threshold`
+    /// returns the calibrated threshold for the models' vote on the event's class.
     pub fn left(
         &self,
         event: &Event,
@@ -128,7 +129,7 @@ impl Exceptions {
         those.peek()?;
         let threshold = threshold();
         let mut left = verdict.clone();
-        // Score and vote never disagree.
+        // The score and the vote never disagree.
         let mut voted = verdict.source == VerdictSource::Ml && verdict.score >= threshold;
         let mut by = Vec::new();
         for one in those {

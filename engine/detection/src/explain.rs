@@ -1,5 +1,5 @@
-//! Reasons for a verdict: which features pulled the voters' scores up, beside what is usual, and
-//! everything that it takes to score the event again.
+//! Verdict explanations: the features that raised the voters' scores, their benign baselines, and
+//! the inputs needed to re-score the event.
 
 use crate::block::{Block, History};
 use crate::bundle::{Bundle, ClassModels};
@@ -18,24 +18,22 @@ use threat::{
     Contribution, DetectorKind, EntityId, EventClass, Example, Replay, Text, Timestamp, Verdict,
 };
 
-/// Contributions kept with an example: the ones after the eighth never mattered to a reader.
+/// Maximum number of contributions stored with an example. Further ones are too small to matter.
 pub const CONTRIBUTIONS: usize = 8;
 
-/// Bytes of the raw record kept with an example.
+/// Maximum number of bytes of the raw record stored with an example.
 pub const RAW_BYTES: usize = 2_048;
 
-/// Why a stored finding does not re-score.
+/// An error from re-scoring stored inputs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The bundle has no models for the class.
     #[error("the bundle has no models for {0:?} events")]
     NoModels(EventClass),
-    /// The stored inputs do not fit the bundle's schema.
+    /// The stored inputs do not match the bundle's schema.
     #[error("stored inputs have {got} columns, the schema has {expected}")]
     Shape {
-        /// Columns of the schema.
         expected: usize,
-        /// Columns stored.
         got: usize,
     },
     /// A detector failed.
@@ -43,12 +41,12 @@ pub enum Error {
     Detector(#[from] crate::detector::Error),
 }
 
-/// As much of a text as of the raw record: examples of open threats stay in memory.
+/// Truncates `text` to the raw record limit, because the examples of open findings stay in memory.
 pub(crate) fn cut(text: &str) -> &str {
     &text[..text.floor_char_boundary(RAW_BYTES)]
 }
 
-/// The example of row `place` of a feature batch with its verdict.
+/// Builds the example for row `position` of a feature batch.
 pub fn example(
     features: &FeatureBatch,
     place: usize,
@@ -85,7 +83,7 @@ pub fn example(
     }
 }
 
-/// What scoring a row again needs.
+/// Returns the inputs needed to re-score a row.
 pub fn replay(block: &Block, row: usize) -> Replay {
     Replay {
         numeric: block.raw.row(row).to_vec(),
@@ -95,8 +93,8 @@ pub fn replay(block: &Block, row: usize) -> Replay {
     }
 }
 
-/// Shares of the encoded columns in the scores of the voters that took the row for a threat (of all
-/// that voted when none did), each voter counting the same.
+/// Returns the columns' shares of the scores of the voters that flagged the row, or of all that
+/// voted if none flagged it. Voters are weighted equally.
 pub fn contributions(
     models: &ClassModels,
     block: &Block,
@@ -129,7 +127,7 @@ pub fn contributions(
         .take(CONTRIBUTIONS)
         .map(|(column, share)| {
             let mut told = contribution(models, block, row, column, share / sum, words);
-            // How usual it is for the account itself says more than how usual it is for all.
+            // The account's own frequency is more informative than the global one.
             told.frequency = usual.get(&column).copied().or(told.frequency);
             told
         })
@@ -168,10 +166,10 @@ fn contribution(
     }
 }
 
-/// One row, ready to be scored, made of a stored finding's inputs.
+/// Builds a one-row block from stored inputs.
 ///
 /// # Errors
-/// When the bundle has no models for the class or its schema is another.
+/// Fails if the bundle has no models for the class or uses a different schema.
 pub fn block_of(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<Block, Error> {
     let models = bundle.classes.get(&class).ok_or(Error::NoModels(class))?;
     let schema = Arc::clone(&models.schema);
@@ -179,7 +177,7 @@ pub fn block_of(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<B
     let shape = Error::Shape { expected: schema.width(), got };
     let raw = Array2::from_shape_vec((1, schema.numeric.len()), replay.numeric.clone());
     let mut categories = replay.categories.clone();
-    // Labelled logons outlive bundles, and either may be from before habits were a column.
+    // Labelled logons outlive bundles, and either may predate the habits column.
     let without = schema.categories.iter().filter(|c| c.name != HABITS).count();
     if class == EventClass::Authentication && (without..=without + 1).contains(&categories.len()) {
         categories.resize(schema.categories.len(), 0);
@@ -202,10 +200,10 @@ pub fn block_of(bundle: &Bundle, class: EventClass, replay: &Replay) -> Result<B
     })
 }
 
-/// A stored finding scored again: every detector's score, and the hash of the inputs.
+/// Re-scores stored inputs. Returns each detector's score and the hash of the inputs.
 ///
 /// # Errors
-/// As [`block_of`], and whatever a detector says.
+/// Fails in the same cases as [`replay_block`], or if a detector fails.
 pub fn rescore(
     bundle: &Bundle,
     class: EventClass,

@@ -1,8 +1,8 @@
-//! Folding verdicts into threats: one record per entity, class and event-time hour, with counts
-//! inside.
+//! Aggregates flagged verdicts into findings: one per entity, class and event-time hour, with
+//! counts.
 //!
-//! A flood is one finding about its target, not one for each of its sources. When the table is
-//! crowded, the class and sender that fill it share one overflow finding per hour.
+//! A flood becomes one finding about its target, not one per source. When the table is under
+//! pressure, the class and sender that fill it share one overflow finding per hour.
 
 use crate::ensemble::{REPEAT_LIMIT, RULE_THREAT};
 use std::collections::{BTreeMap, BTreeSet};
@@ -16,38 +16,40 @@ use threat::{
     ThreatClass, ThreatId, Timestamp, Verdict,
 };
 
-/// Threats held open at once: a flood of forged sources must not take the memory. At about 1 KiB
-/// each this is 100 MB; what finds no room is counted and still stands in the ledger.
+/// Maximum number of open findings, so that a flood of forged sources cannot exhaust memory. At
+/// about 1 KiB each, this is 100 MB. Events that do not fit are counted and still recorded in the
+/// ledger.
 pub const OPEN_THREATS: usize = 100_000;
 
-/// External sources with findings of their own against one target, for each class, severity and
-/// hour. An exposed SSH server sees a few hundred; beyond that nobody handles them one by one.
+/// Maximum number of external sources with their own finding against one target, per class,
+/// severity and hour. An exposed SSH server sees a few hundred, and more cannot be triaged
+/// individually.
 pub const MAX_SOURCES_PER_TARGET: usize = 256;
 
 /// Window fields that count the sources of a destination's connections. A rule that matches on one
 /// describes the target, and the source of the event may be forged.
 const TARGET_FIELDS: [&str; 2] = ["window.dst.sources_10m", "window.dst.failed_sources_10m"];
 
-/// The sender that findings of an earlier process are charged to.
+/// The sender that restored findings are charged to.
 const RESTORED: u64 = u64::MAX;
 
-/// A threat's hour is over, and its record closed, when event time is so far past it.
+/// Number of event-time hours after which a finding's hour has expired and the finding can close.
 pub const CLOSE_AFTER_HOURS: i64 = 2;
 
-/// For how long a threat whose hour is over must not have changed before its record is closed. A
-/// source that was cut off, or whose clock has another zone, tells of hours that are over for all
-/// others, and a threat that is closed between two of its events begins anew with each of them.
-/// What comes late by the same time brings all of an hour within one.
+/// Time for which an expired finding must stay unchanged before it closes. A source that was
+/// disconnected, or is in another time zone, reports hours that have expired for all others.
+/// Without this delay, its finding would close and reopen with every event. A source with a
+/// constant lag delivers an hour of events within one hour.
 pub const CLOSE_AFTER_QUIET: Duration = Duration::from_secs(2 * 3_600);
 
-/// Bytes of a domain that threats keep: what answers has 255, and whatever else was asked for must
-/// not fill them.
+/// Maximum stored length of a domain. Valid names have at most 255 bytes, and invalid queries must
+/// not bloat a finding.
 const DOMAIN_BYTES: usize = 1_024;
 
 /// The hash of a target, with the class, severity and hour of the attacks on it.
 type Attack = (u64, ThreatClass, Severity, i64);
 
-/// An open finding, with the room that it was given.
+/// An open finding and the quota that it is charged to.
 #[derive(Debug)]
 struct Open {
     threat: Threat,
@@ -55,21 +57,21 @@ struct Open {
     attack: Option<Attack>,
 }
 
-/// What a [`Folder`] could not record in full since the start.
+/// Counts of events that a [`FindingAggregator`] could not record in full since it started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct FoldingLosses {
-    /// Events folded into an overflow finding because their class or sender had used its share.
+    /// Events merged into an overflow finding because their class or sender had used its share.
     pub merged: u64,
     /// Events that got no finding because the table was full.
     pub refused: u64,
 }
 
-/// The threats of a node that may still grow.
+/// A node's open findings.
 #[derive(Debug)]
 pub struct Folder {
     open: BTreeMap<ThreatId, Open>,
     changed: BTreeSet<ThreatId>,
-    /// When open threats changed last.
+    /// The time of each open finding's last change.
     changed_at: BTreeMap<ThreatId, Duration>,
     quota: Quota,
     /// The number of open findings of external sources, by attack.
@@ -90,19 +92,19 @@ impl Default for Folder {
     }
 }
 
-/// What folding a verdict did.
+/// The outcome of adding a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Folded {
-    /// A threat that was not known.
+    /// The verdict opened a new finding.
     New(ThreatId),
-    /// A known threat grew.
+    /// The verdict updated an open finding.
     Grown(ThreatId),
-    /// No room: only counted.
+    /// The table was full, so the verdict was only counted.
     TurnedAway,
 }
 
 impl Folder {
-    /// Takes back threats that a checkpoint kept.
+    /// Restores findings from a checkpoint.
     pub fn restore(&mut self, threats: impl IntoIterator<Item = Threat>) {
         for threat in threats {
             let holder = Holder::new(RESTORED, threat.class, threat.severity);
@@ -110,8 +112,8 @@ impl Folder {
         }
     }
 
-    /// Folds in a verdict that is a threat. `repeats` is how often the event's entity did the same
-    /// kind of thing before.
+    /// Adds a flagged verdict. `repeats` is the number of earlier similar events from the same
+    /// entity.
     pub fn fold(
         &mut self,
         source: SourceId,
@@ -176,16 +178,17 @@ impl Folder {
         Some(threat)
     }
 
-    /// The threats that changed between the last call and this one, at `now`.
+    /// Returns the findings that changed since the last call, and records `now` as their change
+    /// time.
     pub fn take_changed(&mut self, now: Duration) -> Vec<Threat> {
         let changed = std::mem::take(&mut self.changed);
         self.changed_at.extend(changed.iter().map(|id| (*id, now)));
         changed.into_iter().filter_map(|id| self.get(id).cloned()).collect()
     }
 
-    /// Gives up the threats whose hour is over at `latest` in event time, and that have not changed
-    /// for [`CLOSE_AFTER_QUIET`] before `now`, which counts from the start and never goes back; as
-    /// soon as a tenth of the room is taken, all whose hour is over.
+    /// Closes and returns the findings that have expired at event time `latest` and have been
+    /// unchanged for [`CLOSE_AFTER_QUIET`]. `now` is monotonic time since startup. The quiet period
+    /// is skipped once the table is 10% full.
     pub fn close(&mut self, latest: Timestamp, now: Duration) -> Vec<Threat> {
         let crowded = self.open.len() >= OPEN_THREATS / 10;
         let quiet = |id| {
@@ -198,22 +201,19 @@ impl Folder {
         over.into_iter().filter_map(|id| self.remove(id)).collect()
     }
 
-    /// The open threats.
+    /// Returns the open findings.
     pub fn open(&self) -> impl Iterator<Item = &Threat> {
         self.open.values().map(|open| &open.threat)
     }
 
-    /// How many threats are open.
     pub fn open_count(&self) -> usize {
         self.open.len()
     }
 
-    /// One open threat.
     pub fn get(&self, id: ThreatId) -> Option<&Threat> {
         self.open.get(&id).map(|open| &open.threat)
     }
 
-    /// Returns what could not be recorded in full.
     pub const fn losses(&self) -> FoldingLosses {
         self.losses
     }
@@ -229,7 +229,7 @@ fn external_target<'e>(event: &'e Event, blamed: &Entity) -> Option<&'e Host> {
     Some(&target.host).filter(|host| !matches!(host, Host::Name(name) if name.len() > DOMAIN_BYTES))
 }
 
-/// Returns whether all rules that make `verdict` a threat describe the target and not the source.
+/// Returns `true` if all rules that flag `verdict` describe the target and not the source.
 fn is_about_target(verdict: &Verdict) -> bool {
     let counts_sources =
         |hit: &RuleHit| hit.fields.iter().any(|(name, _)| TARGET_FIELDS.contains(&name.as_str()));
@@ -237,13 +237,14 @@ fn is_about_target(verdict: &Verdict) -> bool {
     decisive.peek().is_some() && decisive.all(counts_sources)
 }
 
-/// Whether a threat's hour is over at `now` in event time.
+/// Returns `true` if a finding's hour has expired at event time `now`.
 pub fn over(threat: &Threat, now: Timestamp) -> bool {
     threat.last_seen.hour() < now.hour() - CLOSE_AFTER_HOURS
 }
 
-/// The class and technique of a verdict: of its most severe rule that names a technique, else of
-/// its most severe rule, else misuse of an account or an anomaly that the voters found.
+/// Returns the finding class and ATT&CK technique of a verdict. Rules of at least medium severity
+/// take precedence, then rules with a known technique, then higher severity. Without a rule hit,
+/// the class is insider misuse or anomaly, depending on the voters.
 pub fn classify(verdict: &Verdict) -> (ThreatClass, Option<Text>) {
     let gravest = verdict.rules.iter().max_by_key(|h| {
         let named = h.technique.as_deref().and_then(ThreatClass::of_technique).is_some();
@@ -271,13 +272,12 @@ pub fn classify(verdict: &Verdict) -> (ThreatClass, Option<Text>) {
     }
 }
 
-/// Whom the threat of a verdict is about.
+/// Returns the entity that a verdict's finding is about.
 pub fn blamed(event: &Event, verdict: &Verdict) -> Entity {
     entity_of(event, classify(verdict).0)
 }
 
-/// Who did it: an account when the class is about accounts, else whoever the event
-/// blames.
+/// Returns the account for insider misuse, and otherwise the event's actor.
 fn entity_of(event: &Event, class: ThreatClass) -> Entity {
     match (&event.user, class) {
         (Some(user), ThreatClass::InsiderMisuse) => Entity::User(user.clone()),
@@ -340,7 +340,7 @@ fn grow(threat: &mut Threat, event: &Event, verdict: &Verdict) {
     }
 }
 
-/// Whom an event was done to: `host:port/protocol`, a host, or a name asked for.
+/// Returns an event's target: `host:port/protocol`, a host, or a queried domain.
 pub fn target_of(event: &Event) -> Option<String> {
     if let Body::Dns(dns) = &event.body {
         let domain = crate::features::rows::registered_domain(dns.query.as_deref()?);
@@ -485,7 +485,7 @@ mod tests {
         assert_eq!(folder.take_changed(tenth(1)).len(), 1);
         assert!(folder.take_changed(tenth(2)).is_empty());
         assert!(folder.close(hour(1.0), tenth(60)).is_empty());
-        // Another source is hours ahead, and this one still tells of its past.
+        // Another source is hours ahead, while this one is still reporting older events.
         assert!(folder.close(hour(4.0), tenth(10)).is_empty());
         fold(&mut folder, &event(60.0, "10.0.0.1"), &verdict(&[]));
         assert!(folder.close(hour(4.0), tenth(11)).is_empty());

@@ -1,19 +1,18 @@
-//! Groups related threats into incidents for analysts. A flood of findings is a failure of the
-//! detector, so threats that belong together become one story.
+//! Groups related findings into incidents, so that analysts are not flooded.
 //!
 //! The rules, in order:
-//! 1. An internal entity (a host or account of ours) is one incident with all of its classes.
-//! 2. An external entity that is a controller, a tunnel's end or a drop zone for an internal host
-//!    which was flagged itself belongs to that host's incident: the story is the infected host.
-//!    Where no end is internal, it is the one that was judged, with all of its far ends.
-//! 3. An external entity that reaches many internal hosts is an incident of its own, for the few
-//!    most active ones.
-//! 4. Other external entities are grouped by what they do and to whom: 1,600 scanners of one host
-//!    are one incident with 1,600 actors. What is merely unusual joins its entity's named deeds.
+//! 1. All findings about an internal host or account form one incident.
+//! 2. An external C2 server, tunnel endpoint or exfiltration target joins the incident of the
+//!    internal host involved, if that host was flagged too. If neither end is internal, the
+//!    incident belongs to the flagged end and includes all of its peers.
+//! 3. The few most active external entities that reach many internal hosts each get their own
+//!    incident.
+//! 4. Other external entities are grouped by activity and target, so 1,600 scanners of one host are
+//!    one incident with 1,600 actors. An anomaly joins its entity's classified findings.
 //!
 //! The number of incidents is not limited: unrelated hosts are never merged to shorten a list.
 //!
-//! Pure and independent of the threats' order. Titles and advice are in [`words`].
+//! Grouping is pure and independent of input order. Titles and advice are in [`text`].
 
 mod words;
 
@@ -24,21 +23,21 @@ use threat::entity::Entity;
 use threat::limits::THREAT_INDICATORS;
 use threat::{Host, Incident, Severity, Text, Threat, ThreatClass};
 
-/// An external entity reaching at least so many internal hosts is looked at by itself: fewer is
-/// what every host on the Internet sees.
+/// Minimum number of internal hosts that an external entity must reach to get its own incident.
+/// Fewer is Internet background noise.
 const SWEEP_HOSTS: usize = 3;
 
-/// And only with at least so many verdicts: a handful of probes is noise.
+/// Minimum number of verdicts for such an entity. A handful of probes is noise.
 const SWEEP_COUNT: u64 = 20;
 
-/// Sweeping entities named by themselves, the most active first: the others are listed as actors.
+/// Maximum number of sweepers with their own incident, most active first. The rest are listed as
+/// actors.
 const SWEEPERS_NAMED: usize = 5;
 
-/// Tactics on one host within an hour that together are more than an administrator's work, although
-/// each alone is of low severity.
+/// Number of low-severity tactics on one host within an hour that exceeds normal administration.
 const LOW_TACTICS: usize = 4;
 
-/// Classes that ask for the same handling.
+/// A set of finding classes that call for the same response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Family {
     Reconnaissance,
@@ -88,19 +87,19 @@ impl Family {
     }
 }
 
-/// What threats of one incident have in common. Its canonical text makes the incident's id.
+/// The grouping key of an incident. The incident ID is derived from its canonical text.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Key {
-    /// One of ours, with all that it did.
+    /// An internal entity and all of its activity.
     Own(Entity),
-    /// An outsider that reaches many of ours.
+    /// An external entity that reaches many internal hosts.
     Sweep(Entity),
-    /// Outsiders doing one kind of thing to one host (or to a host that the log does not name).
+    /// External entities with one kind of activity against one host, if the log names it.
     Attack(Family, Option<Host>),
 }
 
 impl Key {
-    /// The canonical text: ids made of it stay the same for ever.
+    /// Returns the canonical text. It must never change, because incident IDs depend on it.
     fn text(&self) -> String {
         match self {
             Self::Own(e) => format!("own/{}/{e}", e.kind()),
@@ -111,14 +110,14 @@ impl Key {
     }
 }
 
-/// The threats of one key.
+/// The findings that share a key.
 struct Group<'a> {
     key: Key,
     threats: Vec<&'a Threat>,
 }
 
-/// The host that a target indicator (`host:port/proto`, an address, a name) tells of, with its
-/// port. A bare name may be an account or a domain, so it is no host.
+/// Parses the host and port from a target indicator such as `host:port/proto` or an address.
+/// Returns `None` for a bare name, which may be an account or a domain.
 pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
     let body = match target.rsplit_once('/') {
         Some((b, proto)) if proto.starts_with(|c: char| c.is_ascii_alphabetic()) => b,
@@ -135,7 +134,7 @@ pub fn target_host(target: &str) -> Option<(Host, Option<u16>)> {
     (!host.is_empty()).then(|| (Host::parse(host), Some(port)))
 }
 
-/// An internal host, an account, or a log that names nobody.
+/// Returns `true` for an internal host, an account, or a log that names no entity.
 fn is_inside(entity: &Entity) -> bool {
     match entity {
         Entity::Host(h) => h.is_internal(),
@@ -143,7 +142,8 @@ fn is_inside(entity: &Entity) -> bool {
     }
 }
 
-/// Whether a host told of itself: then it is its own target, and one of ours whatever its name.
+/// Returns `true` if the finding comes from a host's own log. Such a host is its own target, and is
+/// internal regardless of its name.
 fn is_told_by_itself(threat: &Threat) -> bool {
     match &threat.entity {
         Entity::Host(Host::Name(name)) => threat.targets.kept.contains_key(name),
@@ -151,7 +151,7 @@ fn is_told_by_itself(threat: &Threat) -> bool {
     }
 }
 
-/// Sightings by target host, of the given threats.
+/// Returns the number of events per target host.
 fn hosts<'a>(threats: impl IntoIterator<Item = &'a Threat>) -> BTreeMap<Host, u64> {
     let mut seen = BTreeMap::new();
     for t in threats {
@@ -164,7 +164,7 @@ fn hosts<'a>(threats: impl IntoIterator<Item = &'a Threat>) -> BTreeMap<Host, u6
     seen
 }
 
-/// The host that suffers most: an internal one if there is any; ties by the host itself.
+/// Returns the most targeted host, preferring internal hosts. Ties go to the smallest host.
 fn victim(threat: &Threat) -> Option<Host> {
     let seen = hosts([threat]);
     seen.into_iter()
@@ -175,7 +175,7 @@ fn victim(threat: &Threat) -> Option<Host> {
         .map(|(h, _)| h)
 }
 
-/// Outsiders that deserve an incident of their own, most active first.
+/// Returns the most active external entities that qualify for their own incident.
 fn sweepers(
     by_entity: &BTreeMap<&Entity, Vec<&Threat>>,
     own: &BTreeSet<&Entity>,
@@ -193,15 +193,15 @@ fn sweepers(
     all.into_iter().take(SWEEPERS_NAMED).map(|(_, e)| e.clone()).collect()
 }
 
-/// What the whole run says about entities, for the choice of keys.
+/// Run-wide facts about entities, used to choose keys.
 struct Known<'a> {
-    /// Entities of ours with a threat of their own.
+    /// Internal entities that have a finding.
     own: BTreeSet<&'a Entity>,
-    /// Outsiders that are told by themselves.
+    /// External entities that get their own incident.
     sweepers: BTreeSet<Entity>,
 }
 
-/// The classes in which an outsider is the far end of an infected host.
+/// Returns `true` for classes in which an external entity is the remote peer of an infected host.
 const fn is_far_end(class: ThreatClass) -> bool {
     matches!(
         class,
@@ -212,7 +212,8 @@ const fn is_far_end(class: ThreatClass) -> bool {
     )
 }
 
-/// The key of one threat; `named` is its entity's most severe threat that is more than unusual.
+/// Returns the key of a finding. `classified` is its entity's most severe finding that is not an
+/// anomaly.
 fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
     let told = match threat.class {
         ThreatClass::Anomaly => named.unwrap_or(threat),
@@ -220,7 +221,8 @@ fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
     };
     let family = Family::of(told.class);
     if threat.entity.is_crowd() {
-        // A flood joins the named attackers of its target; an overflow finding has no one target.
+        // A flood joins the named attackers of its target. An overflow finding has no single
+        // target.
         return Key::Attack(family, threat.entity.crowd_target().and_then(|_| victim(threat)));
     }
     let guessed = matches!(threat.entity, Entity::User(_)) && family == Family::Credentials;
@@ -232,7 +234,7 @@ fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
         match victim.clone().map(Entity::Host) {
             Some(infected) if known.own.contains(&infected) => return Key::Own(infected),
             Some(infected) if is_inside(&infected) => {}
-            // A site with public addresses: of the two ends the infected one was judged.
+            // On a site with public addresses, the flagged end is the infected one.
             _ => return Key::Own(threat.entity.clone()),
         }
     }
@@ -242,7 +244,7 @@ fn key(threat: &Threat, named: Option<&Threat>, known: &Known<'_>) -> Key {
     Key::Attack(family, victim)
 }
 
-/// Every threat with its key, by key.
+/// Groups the findings by key.
 fn assign(threats: &[Threat]) -> Vec<Group<'_>> {
     let mut by_entity: BTreeMap<&Entity, Vec<&Threat>> = BTreeMap::new();
     for t in threats {
@@ -266,10 +268,11 @@ fn assign(threats: &[Threat]) -> Vec<Group<'_>> {
     groups.into_iter().map(|(key, threats)| Group { key, threats }).collect()
 }
 
-/// The severity of an incident: its most severe threat's, one more when an entity of ours does
-/// several named bad things (each alone may be a mistake, together they are a chain). What a host
-/// tells at low severity counts from [`LOW_TACTICS`] within an hour on. Never falls when a threat
-/// is added, never passes `Critical`.
+/// Returns an incident's severity: that of its most severe finding, raised by one level if an
+/// internal entity shows several classes of attack. One class may be a false positive, but several
+/// suggest an attack chain. Low-severity findings count only if there are [`LOW_SEVERITY_TACTICS`]
+/// classes within an hour. Adding a finding never lowers the result, and it is capped at
+/// `Critical`.
 fn severity(key: &Key, threats: &[&Threat]) -> Severity {
     let most = threats.iter().map(|t| t.severity).max().unwrap_or_default();
     match key {
@@ -291,7 +294,7 @@ fn severity(key: &Key, threats: &[&Threat]) -> Severity {
     }
 }
 
-/// What was seen of an address joins what the host of that address told of itself.
+/// Merges the group of an address into the group of the named host that has that address.
 fn join_hosts<'a>(groups: Vec<Group<'a>>, names: &Names) -> Vec<Group<'a>> {
     fn host<'g>(group: &'g Group<'_>) -> Option<&'g Host> {
         if let Key::Own(Entity::Host(host)) = &group.key { Some(host) } else { None }
@@ -311,7 +314,7 @@ fn join_hosts<'a>(groups: Vec<Group<'a>>, names: &Names) -> Vec<Group<'a>> {
     others
 }
 
-/// The incident of a group of at least one threat.
+/// Builds the incident for a non-empty group.
 fn incident(group: &Group<'_>) -> Incident {
     let ts = &group.threats;
     let main = words::main_threat(ts);
@@ -352,15 +355,15 @@ fn incident(group: &Group<'_>) -> Incident {
     }
 }
 
-/// `inc-` and twelve hex digits: enough that no run sees two the same.
+/// Returns `inc-` and twelve hex digits, enough to avoid collisions within a run.
 fn compact_id(hash: &str) -> Text {
     let mut id = Text::from("inc-");
     id.push_str(&hash[..12]);
     id
 }
 
-/// The incidents of a run's threats, most severe first (severity, score, count, id). Each threat is
-/// in exactly one; counts add up.
+/// Groups findings into incidents, ordered by descending severity, score and count, then by ID.
+/// Each finding is in exactly one incident.
 pub fn group(threats: &[Threat], names: &Names) -> Vec<Incident> {
     let mut out = attacks(threats, names);
     out.sort_by_cached_key(words::rank);

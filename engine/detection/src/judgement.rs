@@ -1,5 +1,5 @@
-//! What happens with verdicts, in the order of the batches and whatever the number of shards:
-//! correlations add their hits, threats are folded, examples kept, everything counted.
+//! Post-processes verdicts in batch order, independently of the shard count: applies correlations
+//! and exceptions, aggregates findings, selects examples and updates counters.
 
 use crate::calibration::Budget;
 use crate::ensemble::{REPEAT_LIMIT, rule_threat, settle, thresholds};
@@ -21,46 +21,46 @@ use threat::{
     ThreatId, Timestamp, Verdict, VerdictSource,
 };
 
-/// Entities that rules spoke against: their events teach no model. Beyond this the oldest by id go.
+/// Maximum number of suspect entities, whose events are excluded from training because a rule
+/// matched them. On overflow, the smallest ID is dropped.
 const SUSPECTS: usize = 65_536;
 
-/// A verdict on its way, with where its features are.
+/// A shard's verdict with a reference to its features.
 #[derive(Clone, Debug)]
 pub struct Judged {
-    /// The features of its shard's part.
+    /// The features of the shard's part of the batch.
     pub features: Arc<FeatureBatch>,
-    /// Its row in them.
+    /// The row's index in `features`.
     pub place: u32,
-    /// The verdict.
     pub verdict: Verdict,
-    /// What correlations want to know.
+    /// The row's input to the correlation rules.
     pub correlation: Option<CorrelationInput>,
 }
 
-/// A batch that is judged for good.
+/// The final results of one batch.
 #[derive(Debug)]
 pub struct Settled {
-    /// Its number.
+    /// The batch's sequence number.
     pub sequence: u64,
-    /// Where it is from.
+    /// The batch's position in its source.
     pub span: Span,
-    /// The greatest event time in it.
+    /// The latest event time in the batch.
     pub latest: Option<Timestamp>,
-    /// The events whose verdicts are threats, by their place in the batch.
+    /// Batch indices of the flagged events.
     pub threats: Vec<u32>,
-    /// The threats that those became part of, with the event's place in the batch.
+    /// `(finding, batch index)` for each event that was added to a finding.
     pub folded: Vec<(ThreatId, u32)>,
     /// Hash of all verdicts, in event order.
     pub verdicts: u64,
-    /// Threats that were not known before.
+    /// The findings that this batch opened.
     pub new: Vec<ThreatId>,
-    /// Examples to keep with their threat.
+    /// Examples to store with their findings.
     pub examples: Vec<(ThreatId, Example)>,
-    /// The rows that may teach a model, in event order: features and place in them.
+    /// The rows that are eligible for training, in event order, as `(features, index)`.
     pub lessons: Vec<(Arc<FeatureBatch>, u32)>,
-    /// What there was in each hour of event time, for forecasts.
+    /// Counts per event-time hour, for forecasting.
     pub hours: BTreeMap<(i64, Counted), u64>,
-    /// What exceptions hid.
+    /// Suppression counts per exception.
     pub hidden: BTreeMap<ExceptionId, Hidden>,
 }
 
@@ -70,12 +70,12 @@ impl Settled {
     }
 }
 
-/// What a [`Judgement`] has discarded since the start.
+/// Counts of the data that a [`VerdictProcessor`] has discarded since it started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct JudgementLosses {
     /// Events without a finding of their own.
     pub folding: FoldingLosses,
-    /// Events that showed new evidence for a finding that had too many examples.
+    /// Events with new evidence for a finding that already had the maximum number of examples.
     pub examples: u64,
     /// Correlation groups that were evicted.
     pub correlation_groups: u64,
@@ -83,36 +83,37 @@ pub struct JudgementLosses {
     pub correlation_entries: u64,
     /// Correlation windows cleared for much older events.
     pub correlation_resets: u64,
-    /// Batches given up because a shard never answered.
+    /// Batches abandoned because a shard never responded.
     pub batches: u64,
 }
 
-/// The machine behind the threats actor.
+/// The state machine behind the findings actor.
 pub struct Judgement {
     resequencer: Resequencer<Judged>,
     correlator: Correlator,
     provenance: Provenance,
     budget: Budget,
     thresholds: BTreeMap<(u64, EventClass), f32>,
-    /// The open threats.
+    /// The open findings.
     pub folder: Folder,
-    /// The counts of the run.
+    /// The run's counters.
     pub tally: Tally,
-    /// What is not to be reported.
+    /// The active exceptions.
     pub exceptions: Arc<Exceptions>,
     examples: BTreeMap<ThreatId, Coverage>,
-    /// The losses that no part counts itself, and those of earlier correlators.
+    /// Losses that no component counts itself, and those of replaced correlators.
     losses: JudgementLosses,
     suspects: BTreeSet<EntityId>,
     lineage: Lineage,
     sources: SourceNames,
     batches: BTreeMap<u64, Span>,
-    /// Complete and in order, to be settled one by one.
+    /// Complete batches, in order, waiting to be finalized.
     released: VecDeque<Released<Judged>>,
 }
 
 impl Judgement {
-    /// Judges batches numbered from `first`; `sources` are the names of the node's sources by id.
+    /// Creates a processor that expects batch numbers from `first`. `sources` maps the node's
+    /// source IDs to names.
     pub fn new(rules: &RuleSet, budget: Budget, first: u64, sources: SourceNames) -> Self {
         Self {
             resequencer: Resequencer::new(first),
@@ -133,14 +134,15 @@ impl Judgement {
         }
     }
 
-    /// Takes other rules for the batches that are not settled. What correlations counted is gone.
+    /// Switches to new rules for all batches that are not yet finalized. Correlation state is
+    /// discarded.
     pub fn use_rules(&mut self, rules: &RuleSet) {
         self.losses = self.losses();
         self.correlator = Correlator::new(rules);
         self.provenance = rules.provenance();
     }
 
-    /// Returns what was discarded since the start.
+    /// Returns the losses since startup.
     pub fn losses(&self) -> JudgementLosses {
         let (earlier, counts) = (self.losses, self.correlator.counts());
         JudgementLosses {
@@ -153,7 +155,7 @@ impl Judgement {
         }
     }
 
-    /// Takes back threats that were found before; their examples were kept then.
+    /// Restores findings whose examples are already stored.
     pub fn restore(&mut self, threats: Vec<threat::Threat>) {
         for threat in &threats {
             let rules = threat.rules.kept.keys().cloned();
@@ -162,8 +164,8 @@ impl Judgement {
         self.folder.restore(threats);
     }
 
-    /// Takes one of the `parts` parts of a batch, or of several that are joined; its rows ascend.
-    /// Call [`Self::settle_next`] until it has no more.
+    /// Accepts one of the `parts` parts of a batch, or of several joined batches. Its rows must be
+    /// ascending. Afterwards, call [`Self::finalize_next`] until it returns `None`.
     pub fn push(&mut self, batch: &EventBatch, parts: usize, judged: Vec<Judged>) {
         let mut items = judged.into_iter().map(|j| (j.verdict.event, j)).peekable();
         let mut released = Vec::new();
@@ -171,15 +173,15 @@ impl Judgement {
             let own = std::iter::from_fn(|| items.next_if(|(row, _)| *row < span.rows.end));
             match self.resequencer.push(sequence, parts, own, &mut released) {
                 Ok(()) => drop(self.batches.insert(sequence, span)),
-                // A part of a batch that was given up comes too late to count.
+                // Discard a part that arrives after its batch was abandoned.
                 Err(_) => while items.next_if(|(row, _)| *row < span.rows.end).is_some() {},
             }
         }
         self.released.extend(released);
     }
 
-    /// Settles the next batch whose parts are all there, and no later one: what is recorded between
-    /// two calls holds no trace of the second.
+    /// Finalizes only the next complete batch, so that state recorded between two calls contains
+    /// nothing from a later batch.
     pub fn settle_next(&mut self) -> Option<Settled> {
         loop {
             let batch = self.released.pop_front()?;
@@ -216,7 +218,7 @@ impl Judgement {
                 }
             }
             let left = self.left(event, (&verdict, least), &judged.features, &mut settled);
-            // What is reported; all that follows from the verdict itself is as without exceptions.
+            // Exceptions affect only reporting. Everything else uses the original verdict.
             let told = left.as_ref().unwrap_or(&verdict);
             self.tally.add(event, told);
             self.lineage.observe(event);
@@ -253,7 +255,7 @@ impl Judgement {
         settled
     }
 
-    /// Hands an event that the voters judged to the digest, if its device is new to them.
+    /// Adds a model-scored event to the digest if its device is absent from the training data.
     fn digest(&mut self, features: &FeatureBatch, place: u32, entity: EntityId, verdict: &Verdict) {
         let event = &features.batch.events[verdict.event as usize];
         if verdict.source != VerdictSource::Ml || !Digest::is_of_device(event) {
@@ -273,7 +275,8 @@ impl Judgement {
         }
     }
 
-    /// What exceptions leave of a verdict, if they hide some of it; counts that.
+    /// Applies the exceptions and counts any suppression. Returns the remaining verdict if
+    /// something was suppressed.
     fn left(
         &mut self,
         event: &Event,
@@ -314,7 +317,8 @@ impl Judgement {
             }
             Folded::Grown(id) => id,
         };
-        // Nothing that is kept depends on which batches were joined.
+        // Use the row within the original batch, so that stored data does not depend on which
+        // batches were joined.
         let row = verdict.event - settled.span.rows.start;
         settled.folded.push((id, row));
         let selection = self.examples.entry(id).or_default().select(verdict);
@@ -329,7 +333,7 @@ impl Judgement {
         }
     }
 
-    /// Forgets what belongs to threats that are closed.
+    /// Drops the state of closed findings.
     pub fn forget(&mut self, closed: impl Iterator<Item = ThreatId>) {
         for id in closed {
             self.examples.remove(&id);

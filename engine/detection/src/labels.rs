@@ -1,11 +1,11 @@
-//! What a bundle learns from findings that analysts labelled, immediately and without retraining.
+//! Applies analyst labels to a bundle immediately, without retraining.
 //!
-//! A false positive is a benign row that was seen: the Bayes density absorbs it, and the thresholds
-//! of its class rise a little, as benign rows that score so high are less rare than was thought. A
-//! true positive that the voters found limits that: no false one that scores as high moves a
-//! threshold. Labels are always applied to the bundle as it was trained, so that they can be
-//! changed or removed. Rows are not suppressed for being similar to a labelled one, so a false
-//! positive far beyond the threshold is reported again.
+//! A false positive is an observed benign row. The Bayes density absorbs it, and its class's
+//! thresholds rise slightly, because such scores are less rare than estimated. A true positive that
+//! the voters flagged limits this: a false positive that scores at least as high moves no
+//! threshold. Labels are always applied to the bundle as trained, so they can be changed or
+//! removed. Similar rows are not suppressed, so a false positive far above the threshold is
+//! reported again.
 
 use crate::bundle::{Bundle, ClassModels};
 use crate::detector::{self, Model};
@@ -16,35 +16,35 @@ use std::sync::Arc;
 use threat::verdict::Ballot;
 use threat::{Classification, DetectorKind, EventClass, Example, Label};
 
-/// The metric of a taught Bayes model: how many rows it was taught.
+/// Name of the Bayes metric that counts the absorbed feedback rows.
 const TAUGHT: &str = "taught";
 
-/// Why a bundle could not be taught.
+/// An error from applying labels to a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A model refused a row.
+    /// A model rejected a row.
     #[error("a labelled row: {0}")]
     Model(#[from] detector::Error),
-    /// The taught bundle does not hold together.
+    /// The updated bundle is invalid.
     #[error(transparent)]
     Bundle(#[from] crate::bundle::Error),
-    /// A row does not fit the bundle.
+    /// A row is incompatible with the bundle.
     #[error("a labelled row: {0}")]
     Row(#[from] explain::Error),
 }
 
-/// Whether a bundle is one that [`teach`] made.
+/// Returns `true` if `bundle` was produced by [`apply_labels`].
 pub fn is_taught(bundle: &Bundle) -> bool {
     bundle.classes.values().any(|m| {
         m.metrics.get(&DetectorKind::Bayes).is_some_and(|metrics| metrics.contains_key(TAUGHT))
     })
 }
 
-/// The bundle after what the labels teach; `None` when they teach it nothing, as rows of classes or
-/// schemas that it has no models for do.
+/// Returns `bundle` updated with `labels`, or `None` if they change nothing. Rows whose class or
+/// schema has no models are ignored.
 ///
 /// # Errors
-/// When a model refuses a row that fits its schema.
+/// Fails if a model rejects a row that matches its schema.
 pub fn teach(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>, Error> {
     let mut classes = bundle.classes.clone();
     for (&class, models) in &mut classes {
@@ -71,7 +71,7 @@ pub fn teach(bundle: &Bundle, labels: &[Label]) -> Result<Option<Bundle>, Error>
     Ok(Some(made(classes)?))
 }
 
-/// The examples of a class that were labelled so, as far as they fit its schema.
+/// Returns the examples of `class` with the given classification that match the bundle's schema.
 fn rows<'a>(
     bundle: &Bundle,
     class: EventClass,
@@ -83,7 +83,7 @@ fn rows<'a>(
     examples.filter(|e| block_of(bundle, class, &e.replay).is_ok()).collect()
 }
 
-/// Two voters took it for a threat.
+/// Returns `true` if at least two voters flagged the example.
 fn voted(example: &Example) -> bool {
     let threat = |b: &Ballot| matches!(b, Ballot::Voted { threat: true, .. });
     example.verdict.votes.iter().filter(|v| threat(&v.ballot)).count() > 1

@@ -1,10 +1,14 @@
-//! Detection without I/O: features of events, detectors that score them, rules, calibration to a
-//! stated budget, the ensemble's vote, and the explanation of every verdict.
+//! The detection pipeline: feature extraction, anomaly detectors, Sigma rules, calibration to a
+//! false positive budget, the ensemble vote, and an explanation for every verdict.
 //!
-//! The way of an event: [`features`] turn a batch into [`block::Block`]s, each detector of the
-//! [`detectors::CATALOGUE`] scores a block, [`rules`] match the event and its window, [`ensemble`]
-//! decides, [`judgement`] folds what came out, in order. [`engine`] calls these in a row; actors
-//! call the same pieces from different threads.
+//! The crate performs no I/O. Log parsing belongs to `parsers`, training schedules to `learning`,
+//! and concurrency to `actors`.
+//!
+//! [`features`] turns a batch of events into [`block::Block`]s, and each detector in
+//! [`detectors::CATALOGUE`] scores them. [`rules`] matches each event and its window, [`ensemble`]
+//! combines the results into verdicts, and [`processor`] aggregates those into findings in event
+//! order. Start reading at [`engine`], which runs one shard's stages sequentially. The actors call
+//! the same stages from several threads.
 
 pub mod blend;
 pub mod block;

@@ -1,7 +1,7 @@
-//! Which process was started by which: the way to a command says more than the command.
+//! Process ancestry, which often reveals more than the command line does.
 //!
-//! Kept for the latest processes of all hosts, by what hosts call them. Who reads logs in the order
-//! of their times finds the parents of nearly all; what is not known is left out.
+//! The most recent processes of all hosts are tracked by host and process ID. If logs are read in
+//! time order, nearly all parents are found. Unknown ancestors are omitted.
 
 use std::collections::{BTreeMap, VecDeque};
 use threat::entity::hash_bytes;
@@ -9,20 +9,20 @@ use threat::entropy::mix64;
 use threat::event::{Process, Value, file_name};
 use threat::{Event, Text};
 
-/// Processes remembered: what a hundred busy hosts start in a few hours, in 6 MB.
+/// Maximum number of tracked processes: a few hours of 100 busy hosts, in 6 MB.
 const PROCESSES: usize = 65_536;
 
-/// Generations told: from the program of a person to what it was made to do.
+/// Maximum number of ancestors reported, enough to reach from a user's application to its payload.
 const GENERATIONS: usize = 6;
 
-/// The latest processes with their parents.
+/// Recent processes and their parents.
 #[derive(Debug, Default)]
 pub struct Lineage {
     started: BTreeMap<u64, (Text, Option<u64>)>,
     order: VecDeque<u64>,
 }
 
-/// Which process of which host.
+/// Returns a key that identifies a process on its host.
 fn key(event: &Event, id: &Value) -> Option<u64> {
     let id = match id {
         Value::Text(id) => hash_bytes(id.as_bytes()),
@@ -34,7 +34,7 @@ fn key(event: &Event, id: &Value) -> Option<u64> {
 }
 
 impl Lineage {
-    /// Takes note of a process that was started, if that is what the event tells of.
+    /// Records the event if it is a process start.
     pub fn observe(&mut self, event: &Event) {
         let Some(process) = event.process() else { return };
         let Some(own) = process.id.and_then(|id| key(event, id)) else { return };
@@ -49,7 +49,7 @@ impl Lineage {
         }
     }
 
-    /// The programs that led to a process, the first one first, without itself.
+    /// Returns the programs of a process's ancestors, oldest first.
     pub fn of(&self, event: &Event, process: &Process<'_>) -> Vec<Text> {
         let mut found = Vec::new();
         let mut next = process.parent_id.and_then(|id| key(event, id));
@@ -101,7 +101,7 @@ mod tests {
         let last = start("ws1", 12, 11, "powershell.exe");
         assert_eq!(way(&lineage, &last), ["winword.exe", "cmd.exe"]);
         assert_eq!(way(&lineage, &start("ws3", 12, 11, "a.exe")), ["explorer.exe"]);
-        // An id that is its own parent, or a circle of two, ends.
+        // Self-parenting and cycles must terminate.
         lineage.observe(&start("ws1", 20, 20, "a.exe"));
         lineage.observe(&start("ws1", 21, 22, "b.exe"));
         lineage.observe(&start("ws1", 22, 21, "c.exe"));

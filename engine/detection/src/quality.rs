@@ -1,21 +1,22 @@
-//! Data quality: does a source still deliver what it delivered at the beginning of the run?
+//! Data quality monitoring: detects when a source's records change from the start of the run.
 //!
-//! Of each class of events the first [`REFERENCE`] observations say what is usual. From then on are
-//! watched, field by field: presence where records of this kind have the field (null), values far
-//! outside and most values elsewhere (range), one value only and many new ones (cardinality); of
-//! event time: gaps, silence, running backwards, standing still, strays (freshness); and the share
-//! of records that cannot be read.
+//! The first [`REFERENCE_SIZE`] observations of each event class form the baseline. After that, the
+//! monitor checks:
+//! - nulls: fields missing from record kinds that normally have them;
+//! - range: extreme values, or a shift of most values;
+//! - cardinality: a single constant value, or many new values;
+//! - freshness: gaps, silence, and event times that run backwards, stall or jump ahead;
+//! - the fraction of malformed records.
 //!
-//! A reported change has to be both more than chance and more than trifling: the hypothesis that is
-//! rejected is "as many cases as the reference allows for three times over, or the share named at
-//! the top of `reference`", by an e-detector (`rate`) whose rate of false alarms is
-//! [`FALSE_ALARM_EVERY`], shared among all checks of a class (Bonferroni).
+//! A change must be both significant and material. The null hypothesis is a rate of up to three
+//! times the baseline, or the floor defined in `reference`. An e-detector (`rate`) tests it with
+//! the run length [`FALSE_ALARM_RUN_LENGTH`], Bonferroni-corrected over all checks of a class.
 //!
-//! Traffic is no stream of independent records. So a busy entity is observed seldom (`class`),
-//! cases count only when several entities show them, and whether a field is missing is asked of
-//! records of one kind (a connection's protocol and state, a request's method and status): a scan
-//! changes which kinds there are, not what records of a kind hold. What most records of a source of
-//! a few machines hold is these machines' behaviour and is not judged.
+//! Records are not independent. Busy entities are therefore subsampled (`class`), violations must
+//! come from several entities, and missing fields are checked per record kind, such as a
+//! connection's protocol and state. A scan changes the mix of kinds, not the fields within a kind.
+//! For a source with few machines, shifts in most values reflect those machines' behaviour and are
+//! not checked.
 
 mod check;
 mod class;
@@ -36,20 +37,20 @@ use rate::{Rate, at_most};
 use std::collections::BTreeMap;
 use threat::{EventBatch, EventClass, IntakeCounts, Timestamp};
 
-/// Observations of a class that say what is usual. A thousand bound the rate of what was never
-/// among them by 0.6%, which lies under what is told, and are there within minutes of a log.
+/// Number of observations in a class's baseline. A thousand bound the rate of anything unseen at
+/// 0.6%, below the reporting floor, and arrive within minutes.
 pub const REFERENCE: usize = 1_000;
 
-/// Observations of a class without a false alarm that are due on average while nothing changes.
+/// Average number of observations per class between false alarms.
 pub const FALSE_ALARM_EVERY: f64 = 1e6;
 
-/// Malformed records, or strays in time, that are tolerated whatever the beginning says.
+/// Rate of malformed records or stray timestamps that is always tolerated.
 const TOLERATED: f64 = 0.01;
 
-/// What was malformed before, times this, is tolerated.
+/// Multiple of the baseline malformed rate that is tolerated.
 const TIMES: f64 = 3.0;
 
-/// Watches one source.
+/// The data quality monitor of one source.
 #[derive(Clone, Debug)]
 pub struct Quality {
     classes: [Option<Box<ClassWatch>>; EventClass::ALL.len()],
@@ -59,12 +60,12 @@ pub struct Quality {
     furthest: f64,
     malformed: Watched,
     counts: Option<IntakeCounts>,
-    /// Records before the malformed ones are watched, and those of them that were malformed.
+    /// Number of baseline records, and how many of them were malformed.
     before: (usize, usize),
     notes: Notes,
 }
 
-/// A rate with the note about it.
+/// A rate detector and the index of its issue.
 #[derive(Clone, Debug)]
 struct Watched {
     rate: Rate,
@@ -76,7 +77,7 @@ impl Watched {
         Self { rate: Rate::new(tolerated, FALSE_ALARM_EVERY, 1), note: None }
     }
 
-    /// Takes records at one time, of which `cases` show it.
+    /// Observes `seen` records at one time, of which `cases` are violations.
     fn observe(
         &mut self,
         (seen, cases): (u64, u64),
@@ -95,7 +96,7 @@ impl Watched {
     }
 }
 
-/// Whether the first change says what the second would say.
+/// Returns `true` if change `a` makes change `b` redundant.
 const fn plainer(a: &Change, b: &Change) -> bool {
     matches!(
         (a, b),
@@ -122,7 +123,7 @@ impl Default for Quality {
 }
 
 impl Quality {
-    /// Takes the next batch of the source.
+    /// Observes the source's next batch.
     pub fn observe(&mut self, batch: &EventBatch) {
         for event in &batch.events {
             let number = self.course.records;
@@ -153,7 +154,8 @@ impl Quality {
         self.strays.observe((astray.max(1), astray), now, change, &mut self.notes);
     }
 
-    /// Counts grow within a file; a followed log's next file begins anew.
+    /// Tracks the malformed rate. Counts are cumulative within a file and restart when a followed
+    /// log rotates.
     fn unreadable(&mut self, counts: IntakeCounts) {
         let last = self.counts.replace(counts);
         let last = last.filter(|l| l.read <= counts.read).unwrap_or_default();
@@ -173,10 +175,10 @@ impl Quality {
         self.malformed.observe((seen, cases), time, change, &mut self.notes);
     }
 
-    /// The changes of the source so far, in order of time.
+    /// Returns the source's issues so far, in time order.
     pub fn notes(&self) -> Vec<Note> {
         let mut all = self.notes.told.clone();
-        // Of one field the plainer of two changes is enough.
+        // For each field, drop issues that a more specific one subsumes.
         all.retain(|note| {
             let about = |other: &&Note| (other.class, &other.field) == (note.class, &note.field);
             !self.notes.told.iter().filter(about).any(|o| plainer(&o.change, &note.change))
@@ -189,13 +191,14 @@ impl Quality {
         all
     }
 
-    /// Observations of each class that were compared with its beginning; 0 while that is learnt.
+    /// Returns the number of observations per class that were compared with the baseline. It is 0
+    /// while the baseline is being learned.
     pub fn compared(&self) -> BTreeMap<EventClass, u64> {
         let all = EventClass::ALL.into_iter().zip(&self.classes);
         all.filter_map(|(class, watch)| Some((class, watch.as_ref()?.compared))).collect()
     }
 
-    /// Notes that found no room.
+    /// Returns the number of issues dropped because the list was full.
     pub const fn turned_away(&self) -> u64 {
         self.notes.turned_away
     }

@@ -1,87 +1,82 @@
-//! Feature schemas: which numbers and categories a class of events is turned into, by name and
-//! version.
+//! Feature schemas: the named, versioned numeric and categorical columns of an event class.
 
 use serde::{Deserialize, Serialize};
 
-/// What a feature tells about; the groups that the architecture names.
+/// The feature group that a column belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Group {
-    /// The event's own amounts and kinds.
+    /// The event's own values and categories.
     Core,
-    /// Time of day, gaps, regularity.
+    /// Time of day, intervals and regularity.
     Temporal,
-    /// What the entity did in its recent past.
+    /// The entity's recent activity.
     Behavioural,
     /// Packets and flags.
     Packet,
-    /// Shapes of distributions: entropy, spread.
+    /// Distribution statistics such as entropy and spread.
     Distribution,
-    /// Who talks to whom: degrees, first contacts.
+    /// The communication graph: degrees and first contacts.
     Topology,
-    /// Who and where: held against an account's own past, and never encoded, since among all rows
-    /// most names are rare.
+    /// Identities and locations. They are compared with an account's own history and are never
+    /// encoded, because most names are globally rare.
     Identity,
 }
 
-/// The identity column that names the account. What is held against the account's past begins with
-/// this name.
+/// The identity column that names the account. Columns compared with the account's history use this
+/// name as their prefix.
 pub const ACCOUNT: &str = "account";
-/// The identity column of the hour of the day.
+/// The identity column for the hour of the day.
 pub const HOUR: &str = "account_hour";
-/// The identity column of the day of the week.
+/// The identity column for the day of the week.
 pub const WEEKDAY: &str = "account_weekday";
-/// The identity column that says which of the others' values have become habits of the account, a
-/// bit for each. It is the last column; bundles of schema version 2 do not have it.
+/// The identity column with a bit for each other identity value that is a habit of the account. It
+/// is the last column, and bundles with schema version 2 lack it.
 pub const HABITS: &str = "account_habits";
-/// The numeric column of the account's risk.
+/// The numeric column for the account's risk.
 pub const RISK: &str = "account_risk";
 
 /// A numeric feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Numeric {
-    /// Its name, `snake_case`, unique in the schema.
+    /// A `snake_case` name, unique within the schema.
     pub name: String,
-    /// What it tells about.
     pub group: Group,
-    /// Its unit (`bytes`, `seconds`, `count`, `ratio`).
+    /// The unit, such as `bytes`, `seconds`, `count` or `ratio`.
     pub unit: String,
-    /// An amount of this very event, to be modelled as a density ("volume"). Window features are
-    /// not: devices differ in them more than attacks do.
+    /// Whether this is a per-event quantity that is modelled as a density. Window features are not,
+    /// because they vary more between devices than under attack.
     pub volume: bool,
 }
 
 /// A categorical feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Category {
-    /// Its name, `snake_case`, unique in the schema.
+    /// A `snake_case` name, unique within the schema.
     pub name: String,
-    /// What it tells about.
     pub group: Group,
 }
 
-/// The features of one class of events, in column order.
+/// The features of one event class, in column order.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Schema {
-    /// The class's name, or a table's.
+    /// The name of the class or table.
     pub name: String,
-    /// Grows with every change of meaning or order.
+    /// Increases whenever a column's meaning or position changes.
     pub version: u32,
-    /// Numeric columns.
     pub numeric: Vec<Numeric>,
-    /// Categorical columns.
     pub categories: Vec<Category>,
-    /// Distinct tokens of the event-token alphabet, 0 when events of this schema have no sequence.
+    /// Size of the token alphabet, or 0 if the events have no sequence.
     pub tokens: u16,
 }
 
 impl Schema {
-    /// All encoded columns: numeric ones, then one of surprisal for each category.
+    /// Returns the number of encoded columns: the numeric ones, then one surprisal per category.
     pub fn width(&self) -> usize {
         self.numeric.len() + self.categories.len()
     }
 
-    /// The name of an encoded column.
+    /// Returns the name of an encoded column.
     pub fn column(&self, index: usize) -> &str {
         match index.checked_sub(self.numeric.len()) {
             None => &self.numeric[index].name,
@@ -89,12 +84,12 @@ impl Schema {
         }
     }
 
-    /// Indices of the numeric columns that are volumes.
+    /// Returns the indices of the volume columns.
     pub fn volumes(&self) -> Vec<usize> {
         (0..self.numeric.len()).filter(|&i| self.numeric[i].volume).collect()
     }
 
-    /// blake3 over the canonical form: names a schema in artifacts.
+    /// Returns the BLAKE3 hash of the canonical form, which identifies the schema in artifacts.
     pub fn hash(&self) -> [u8; 32] {
         let mut h = blake3::Hasher::new();
         h.update(self.name.as_bytes());

@@ -1,5 +1,5 @@
-//! One detector at work in one shard: a scorer for each class of events, made anew when the bundle
-//! changes.
+//! Runs one detector on one shard, with a scorer per event class. The scorers are rebuilt when the
+//! bundle changes.
 
 use crate::bundle::Bundle;
 use crate::detector::{Error, RowScore, Scorer};
@@ -8,11 +8,11 @@ use crate::features::FeatureBatch;
 use std::collections::BTreeMap;
 use threat::{DetectorKind, EventClass};
 
-/// A detector's answers to a feature batch: for each of its blocks one answer a row, or `None`
-/// where the detector has no vote or no model for the block's class.
+/// A detector's scores for a feature batch: per block, one score per row, or `None` if the detector
+/// does not apply to the block's class or has no model for it.
 pub type BatchScores = Vec<Option<Vec<RowScore>>>;
 
-/// The scorers of one detector.
+/// One detector's scorers, by event class.
 pub struct Scorers {
     kind: DetectorKind,
     bundle: u64,
@@ -20,12 +20,11 @@ pub struct Scorers {
 }
 
 impl Scorers {
-    /// Without models; the first batch brings its bundle.
+    /// Creates an empty set. The first batch supplies the bundle.
     pub fn new(kind: DetectorKind) -> Self {
         Self { kind, bundle: 0, by_class: BTreeMap::new() }
     }
 
-    /// Which detector this is.
     pub const fn kind(&self) -> DetectorKind {
         self.kind
     }
@@ -45,10 +44,10 @@ impl Scorers {
             .collect();
     }
 
-    /// Scores the blocks whose class this detector votes on, with the batch's own bundle.
+    /// Scores the blocks that this detector applies to, using the batch's bundle.
     ///
     /// # Errors
-    /// The first error of a scorer; the batch then has no answer from this detector.
+    /// Returns the first scorer error. The detector then has no scores for the batch.
     pub fn score(&mut self, features: &FeatureBatch) -> Result<BatchScores, Error> {
         let Some(bundle) = &features.bundle else {
             return Ok(vec![None; features.blocks.len()]);

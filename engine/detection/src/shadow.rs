@@ -1,5 +1,5 @@
-//! A second opinion without effect: the very rows that were judged, judged anew under another
-//! bundle. Features do not depend on the bundle, so nothing of the entities' past is missing.
+//! Shadow scoring: re-scores already analyzed rows with another bundle, with no side effects.
+//! Features do not depend on the bundle, so the full entity history applies.
 
 use crate::block::Block;
 use crate::bundle::Bundle;
@@ -12,21 +12,20 @@ use std::sync::Arc;
 use threat::verdict::Absence;
 use threat::{Ballot, DetectorKind, EventClass, Severity, Verdict, VerdictSource};
 
-/// Judges under one bundle after the other; each keeps its memory as long as it is the same.
+/// A shadow scorer. It keeps its scorer state for as long as the bundle stays the same.
 pub struct Shadow {
     scorers: Vec<Scorers>,
     ensemble: Ensemble,
 }
 
 impl Shadow {
-    /// Decides within `budget`.
     pub fn new(budget: Budget) -> Self {
         let scorers = DetectorKind::ALL.into_iter().map(Scorers::new).collect();
         Self { scorers, ensemble: Ensemble::new(budget) }
     }
 
-    /// The verdicts that `bundle` gives the rows of a batch. The rules that matched are those of
-    /// the verdicts that the rows have.
+    /// Returns the verdicts that `bundle` gives a batch's rows, reusing the rule hits from
+    /// `verdicts`.
     pub fn judge(
         &mut self,
         features: &FeatureBatch,
@@ -44,7 +43,7 @@ impl Shadow {
     }
 }
 
-/// The rows of a batch as another bundle's models read them.
+/// Re-encodes a batch's rows for another bundle.
 fn under(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch {
     let block = |(class, block, places): &(EventClass, Block, Vec<u32>)| {
         let models = bundle.and_then(|b| b.classes.get(class));
@@ -64,13 +63,12 @@ fn under(features: &FeatureBatch, bundle: Option<&Arc<Bundle>>) -> FeatureBatch 
     }
 }
 
-/// Whether it is a threat by the models' word: no rule speaks against it that could have made it
-/// one.
+/// Returns `true` if the models flagged the event and no rule could have flagged it.
 pub fn alarms(verdict: &Verdict) -> bool {
     verdict.threat && verdict.rules.iter().all(|r| r.severity < Severity::Low)
 }
 
-/// Whether votes that should be there are not: a voter is missing, or the rules decided alone.
+/// Returns `true` if a voter is missing or the rules decided alone.
 pub fn lacks_votes(verdict: &Verdict) -> bool {
     let missing = |b: Ballot| matches!(b, Ballot::Missing(_));
     verdict.source == VerdictSource::Rules || verdict.votes.iter().any(|v| missing(v.ballot))

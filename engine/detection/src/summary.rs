@@ -1,10 +1,10 @@
-//! What an event was, in a line: who did what to whom.
+//! One-line event summaries.
 
 use crate::lineage::Lineage;
 use threat::event::{Process, Value, file_name};
 use threat::{Body, Event, Text};
 
-/// Fields of a host's own records that say what happened, the most telling ones first.
+/// Descriptive fields of host logs, most informative first.
 const TELLING: [&str; 29] = [
     "TargetObject",
     "Details",
@@ -37,16 +37,16 @@ const TELLING: [&str; 29] = [
     "message",
 ];
 
-/// Such fields in a line: more would hide the first.
+/// Maximum number of such fields in a summary. More would obscure the first.
 const TOLD: usize = 3;
 
-/// Characters of each.
+/// Maximum number of characters per field.
 const VALUE_CHARS: usize = 160;
 
-/// Characters of a command line.
+/// Maximum number of characters of a command line.
 const COMMAND_CHARS: usize = 400;
 
-/// Who did what to whom, in a line.
+/// Summarizes an event in one line: source, target and action.
 pub fn summary(event: &Event, lineage: &Lineage) -> String {
     if let Some(process) = event.process() {
         return started(event, &process, &lineage.of(event, &process));
@@ -88,7 +88,8 @@ pub fn summary(event: &Event, lineage: &Lineage) -> String {
     }
 }
 
-/// `ws1: winword.exe > cmd.exe > powershell.exe, as ann: powershell -enc ...`
+/// Summarizes a process start: `ws1: winword.exe > cmd.exe > powershell.exe, as ann: powershell
+/// -enc ...`
 fn started(event: &Event, process: &Process<'_>, way: &[Text]) -> String {
     let mut line = event.dst.as_ref().map_or_else(String::new, |dst| format!("{}: ", dst.host));
     for program in way {
@@ -107,7 +108,7 @@ fn started(event: &Event, process: &Process<'_>, way: &[Text]) -> String {
     line
 }
 
-/// What a host tells of itself: which log and event, and its most telling fields.
+/// Summarizes a host log record by its log, event ID and most informative fields.
 fn told(event: &Event) -> String {
     let mut line = event.origin.service.to_string();
     if let Some(Value::Int(id)) = event.extra("EventID") {
@@ -120,7 +121,7 @@ fn told(event: &Event) -> String {
     line
 }
 
-/// The beginning of a text, in one line.
+/// Collapses whitespace and truncates `text` to `chars` characters.
 fn short(text: &str, chars: usize) -> String {
     let flat = text.split_whitespace().collect::<Vec<_>>().join(" ");
     match flat.char_indices().nth(chars) {

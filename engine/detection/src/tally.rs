@@ -1,5 +1,5 @@
-//! Counting verdicts for a report: by severity, source and absence, over event time, by score, by
-//! entity, by ground-truth label. All bounded; what finds no room is counted as "others".
+//! Verdict statistics for reports: by severity, source, missing voter, event time, score, entity
+//! and ground-truth label. All counters are bounded.
 
 mod accounts;
 mod digest;
@@ -19,32 +19,32 @@ use threat::{
     Ballot, DetectorKind, Event, EventClass, Severity, Text, Timestamp, Verdict, VerdictSource,
 };
 
-/// Width of a histogram bin, in tail units (decades of probability).
+/// Width of a histogram bin, in decades of tail probability.
 pub const BIN_WIDTH: f32 = 0.25;
-/// Bins of a histogram; the last holds everything above, a tail of 10 and more.
+/// Number of histogram bins. The last holds all tails of 10 and above.
 pub const BINS: usize = 41;
-/// Buckets of the timeline; when full, neighbours are joined and buckets become twice as long.
+/// Maximum number of timeline buckets. On overflow, adjacent buckets are merged and the width
+/// doubles.
 pub const BUCKETS: usize = 240;
-/// Entities counted one by one; those not seen for longest make room.
+/// Maximum number of entities counted individually. The least recently seen are evicted.
 pub const ENTITIES: usize = 20_000;
-/// Ground-truth labels counted: captures have a few dozen.
+/// Maximum number of ground-truth labels. Captures have a few dozen.
 pub const LABELS: usize = 256;
 
-/// A stretch of event time.
+/// The counts of one event-time bucket.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Stretch {
-    /// Events in it.
     pub events: u64,
-    /// Threat verdicts in it.
+    /// Flagged verdicts by severity.
     pub threats: BTreeMap<Severity, u64>,
 }
 
-/// Events over event time in at most [`BUCKETS`] equal stretches.
+/// Event counts over time, in at most [`MAX_BUCKETS`] buckets of equal width.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Timeline {
-    /// Seconds of a stretch: a power of two.
+    /// Bucket width in seconds, always a power of two.
     pub seconds: i64,
-    /// By number of the stretch since the epoch.
+    /// Buckets by index since the epoch.
     pub stretches: BTreeMap<i64, Stretch>,
 }
 
@@ -80,12 +80,10 @@ impl Timeline {
     }
 }
 
-/// Benign and threat verdicts by tail.
+/// Histograms of the tail scores of benign and flagged verdicts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Bins {
-    /// Benign verdicts.
     pub benign: Vec<u64>,
-    /// Threat verdicts.
     pub threats: Vec<u64>,
 }
 
@@ -103,59 +101,54 @@ impl Bins {
     }
 }
 
-/// What an entity did.
+/// The counts of one entity.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EntityCount {
-    /// Who; none before its first event.
+    /// `None` before the first event.
     pub entity: Option<Entity>,
-    /// Its events.
     pub events: u64,
-    /// Those that are threats.
+    /// Number of flagged events.
     pub threats: u64,
-    /// Its greatest score.
+    /// The highest score.
     pub max_score: f32,
 }
 
-/// Rows of a ground-truth label.
+/// The counts of one ground-truth label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelCount {
-    /// Rows that carry it.
     pub rows: u64,
-    /// Those judged a threat.
+    /// Number of rows that were flagged.
     pub found: u64,
 }
 
-/// All counts of a run.
+/// All statistics of a run.
 pub struct Tally {
-    /// Verdicts.
+    /// Number of verdicts.
     pub total: u64,
-    /// Decided by the voters.
+    /// Number of verdicts decided by the voters.
     pub by_voters: u64,
-    /// Threats by severity.
+    /// Flagged verdicts by severity.
     pub threats: BTreeMap<Severity, u64>,
-    /// Voters that were missing.
+    /// Missing votes by detector and reason.
     pub missing: BTreeMap<(DetectorKind, &'static str), (Absence, u64)>,
-    /// Events over time.
     pub timeline: Timeline,
-    /// Scores by class; `None` is the ensemble.
+    /// Score histograms by class and detector. `None` is the ensemble.
     pub scores: BTreeMap<(EventClass, Option<DetectorKind>), Bins>,
-    /// Rows by label.
+    /// Counts by ground-truth label.
     pub labels: BTreeMap<Text, LabelCount>,
-    /// Whose scores have changed.
+    /// Score drift per voter.
     pub drift: Monitor,
-    /// Accounts at risk by their logons.
+    /// Accounts with risky logons.
     pub accounts: Accounts,
     /// The most unusual events of new devices.
     pub digest: Digest,
-    /// Names of hosts by address.
+    /// Host names by address.
     pub names: Names,
-    /// Verdicts that would be threats but for exceptions; the other counts have them as benign.
+    /// Number of verdicts suppressed by exceptions. The other counters treat them as benign.
     pub hidden_verdicts: u64,
-    /// What each exception hid; two may have hidden a verdict together.
+    /// Suppression counts per exception. Several exceptions may count the same verdict.
     pub hidden: BTreeMap<ExceptionId, Hidden>,
-    /// Earliest event time.
     pub first: Option<Timestamp>,
-    /// Latest event time.
     pub last: Option<Timestamp>,
     entities: StateTable<EntityCount>,
     entity_ids: Vec<u64>,
@@ -197,7 +190,7 @@ const fn absence_name(absence: Absence) -> &'static str {
 }
 
 impl Tally {
-    /// Counts the verdict on an event.
+    /// Counts the verdict for an event.
     pub fn add(&mut self, event: &Event, verdict: &Verdict) {
         self.total += 1;
         self.first = Some(self.first.map_or(event.time, |t| t.min(event.time)));
@@ -246,7 +239,7 @@ impl Tally {
     }
 
     fn entity(&mut self, event: &Event, verdict: &Verdict) {
-        // Naming an entity costs an allocation for users and names; ids do not.
+        // Key by ID, because building an `Entity` allocates for users and host names.
         let id = event.entity_id().0;
         let count = self.entities.touch(id);
         if count.entity.is_none() {
@@ -258,7 +251,7 @@ impl Tally {
         count.max_score = count.max_score.max(verdict.score);
     }
 
-    /// The entities with most threats, then most events; at most `n`.
+    /// Returns the top `n` entities by flagged events, then by total events.
     pub fn top_entities(&mut self, n: usize) -> Vec<EntityCount> {
         let mut all: Vec<EntityCount> =
             self.entity_ids.iter().filter_map(|&id| self.entities.get(id).cloned()).collect();

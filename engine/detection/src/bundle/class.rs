@@ -1,4 +1,4 @@
-//! One class of a bundle: its stored form and the rules that its parts keep.
+//! Serialization and validation of one event class in a bundle.
 
 use super::{Artifact, ClassModels, Error, Reference};
 use crate::blend::Blend;
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use threat::{DetectorKind, EntityId, EventClass, Timestamp};
 
-/// A class in a bundle's content.
+/// The serialized form of one class.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Stored {
     schema: Schema,
@@ -90,7 +90,7 @@ impl ClassModels {
         })
     }
 
-    /// The rules that the parts of a class keep.
+    /// Checks that the components of the class are consistent.
     pub(super) fn check(&self, class: EventClass) -> Result<(), Error> {
         let refuse =
             |reason: &str| Err(Error::Class { class: class.name(), reason: reason.to_owned() });
@@ -122,7 +122,7 @@ impl ClassModels {
         self.reference.check(self).or_else(|reason| refuse(&reason))
     }
 
-    /// Re-scores the reference rows and compares bit by bit.
+    /// Re-scores the reference rows and compares the scores bit for bit.
     pub(super) fn self_test(&self, class: EventClass) -> Result<(), Error> {
         for (kind, model, _) in &self.models {
             let (class, detector) = (class.name(), kind.name());

@@ -1,4 +1,4 @@
-//! Rows that travel with a bundle, with the exact scores that its models must give them.
+//! Reference rows stored in a bundle, with the exact scores that its models must reproduce.
 
 use super::ClassModels;
 use crate::block::{Block, History, Token};
@@ -12,39 +12,36 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::{DetectorKind, EntityId, Timestamp};
 
-/// Reference rows of a class: enough that a wrong operation shows in some bit, few enough that the
-/// self-test of all classes takes milliseconds.
+/// Number of reference rows per class. Enough for a wrong operation to change some bit, and few
+/// enough for the self-test of all classes to take milliseconds.
 pub const REFERENCE_ROWS: usize = 64;
 
-/// One reference row: what a [`Block`] holds of it.
+/// One row of a [`Block`], stored for the self-test.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ReferenceRow {
-    /// Numbers in the features' own units.
+    /// Numeric features in their native units.
     pub raw: Vec<f32>,
     /// Hash of each category's value.
     pub categories: Vec<u64>,
-    /// The row's entity.
     pub entity: EntityId,
-    /// Its token.
     pub token: Token,
-    /// The entity's tokens before it.
+    /// The entity's preceding tokens.
     pub history: History,
-    /// Event time.
     pub time: Timestamp,
 }
 
-/// Rows in event order with the bits of each model's score, `None` where it abstains.
+/// Self-test rows in event order, with the bit pattern of each model's score (`None` if it
+/// abstains).
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Reference {
-    /// The rows.
     pub rows: Vec<ReferenceRow>,
-    /// Score bits of each row by a fresh scorer of each model.
+    /// Expected score bits per model and row, from a fresh scorer.
     pub expected: BTreeMap<DetectorKind, Vec<Option<u32>>>,
 }
 
 impl Reference {
-    /// Takes up to [`REFERENCE_ROWS`] rows of `block`, evenly spaced and in order, and records what
-    /// the models give them. The block's `encoded` columns are not looked at.
+    /// Takes up to [`REFERENCE_ROWS`] evenly spaced rows of `block`, in order, and records the
+    /// models' scores for them. The block's `encoded` columns are ignored.
     pub fn record(
         block: &Block,
         encoder: &Encoder,
@@ -67,10 +64,10 @@ impl Reference {
         Ok(reference)
     }
 
-    /// Records what a model that took the place of another gives the rows.
+    /// Records the expected scores of a replacement model.
     ///
     /// # Errors
-    /// When the model refuses the rows.
+    /// Fails if the model rejects the rows.
     pub fn renew(
         &mut self,
         kind: DetectorKind,
@@ -82,7 +79,7 @@ impl Reference {
         Ok(())
     }
 
-    /// The rows as an encoded block; every row must have the schema's columns.
+    /// Returns the rows as an encoded block. Every row must match the schema.
     fn block(&self, schema: &Arc<Schema>, encoder: &Encoder) -> Block {
         let (rows, numeric) = (self.rows.len(), schema.numeric.len());
         let kinds = schema.categories.len();
@@ -100,7 +97,7 @@ impl Reference {
         }
     }
 
-    /// Score bits of every row by a fresh scorer.
+    /// Scores every row with a fresh scorer and returns the bit patterns.
     pub(super) fn score(
         &self,
         schema: &Arc<Schema>,
@@ -116,7 +113,7 @@ impl Reference {
         Ok(bits.collect())
     }
 
-    /// Whether rows and expectations have the shapes that the class needs.
+    /// Checks that the rows and expected scores have the shapes that `class` requires.
     pub(super) fn check(&self, class: &ClassModels) -> Result<(), String> {
         let schema = &class.schema;
         let fits = |r: &ReferenceRow| {

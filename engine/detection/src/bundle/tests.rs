@@ -92,11 +92,12 @@ fn an_entity_is_new_only_where_every_class_names_its_own() {
     }
 }
 
-/// Where a bundle lies that an earlier build wrote.
+/// Path of a bundle written by an earlier build.
 const GOLDEN: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/golden/bundle-1.bin");
 
-/// A bundle of an earlier build loads, and its reference rows score to the same bits. When a format
-/// changes on purpose, its version grows and `--ignored write_golden` writes the file anew.
+/// A bundle from an earlier build must load and reproduce its reference scores. After an
+/// intentional format change, bump the version and regenerate the file with `--ignored
+/// write_golden`.
 #[test]
 #[expect(clippy::disallowed_methods, reason = "a golden file is read by its test")]
 fn a_stored_bundle_still_loads_and_scores_the_same() {
@@ -148,7 +149,7 @@ proptest! {
     }
 }
 
-/// The bytes of a content that was altered by someone who can compute hashes.
+/// Returns a bundle with altered content and a matching hash.
 fn resealed(change: impl FnOnce(&mut Stored)) -> Vec<u8> {
     let sealed: Sealed = codec::decode(FORMAT, bytes()).unwrap();
     let mut stored: Stored = codec::decode(FORMAT, &sealed.content).unwrap();
@@ -158,7 +159,7 @@ fn resealed(change: impl FnOnce(&mut Stored)) -> Vec<u8> {
     codec::encode(FORMAT, &Sealed { hash, content }).unwrap()
 }
 
-/// Alters the flow class and gives the reason of the refusal.
+/// Alters the flow class and returns the validation error.
 fn refusal(change: impl FnOnce(&mut ClassModels)) -> String {
     let mut class = class();
     change(&mut class);

@@ -1,33 +1,32 @@
-//! How many false verdicts an operator accepts, and the per-event probability that follows.
+//! The operator's false positive budget and the per-event probability that it implies.
 
 use super::Error;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// Events a day that a budget per day assumes where the rate is not known yet: about twelve a
-/// second, a small office. A busier site must measure its rate, or the budget is overrun by it.
+/// Event rate assumed by a per-day budget until the real rate is known: about 12 per second, a
+/// small office. A busier site must measure its rate, or it will exceed the budget proportionally.
 pub const EVENTS_PER_DAY: f64 = 1_000_000.0;
 
-/// The smallest probability that a threshold may ask for; finer ones no sample supports.
+/// The smallest probability that a threshold may require. No sample supports a smaller one.
 const LEAST: f64 = 1e-12;
 
-/// A stated budget of false verdicts.
+/// A false positive budget.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Budget {
-    /// So many false verdicts a day.
+    /// False positives per day.
     PerDay(f64),
-    /// So many false verdicts in a million events.
+    /// False positives per million events.
     PerMillion(f64),
-    /// So many false verdicts in a hundred events.
+    /// False positives per hundred events.
     Percent(f64),
 }
 
 impl Budget {
-    /// The probability that a benign event gets a false verdict, for a budget used up exactly.
-    /// A budget per day needs the rate of events, [`EVENTS_PER_DAY`] where it is unknown or not
-    /// a positive number.
+    /// Returns the per-event false positive probability that exactly exhausts the budget. A per-day
+    /// budget uses [`DEFAULT_EVENTS_PER_DAY`] if `events_per_day` is unknown or not positive.
     pub fn probability(&self, events_per_day: Option<f64>) -> f64 {
         let p = match *self {
             Self::PerDay(n) => {
@@ -40,7 +39,8 @@ impl Budget {
         p.clamp(LEAST, 1.0)
     }
 
-    /// The tail above which an event is a threat: −log10 of [`probability`](Self::probability).
+    /// Returns the tail score above which an event is flagged: −log10 of
+    /// [`probability`](Self::probability).
     pub fn threshold_tail(&self, events_per_day: Option<f64>) -> f32 {
         (-self.probability(events_per_day).log10()) as f32 + 0.0
     }
@@ -59,7 +59,7 @@ impl fmt::Display for Budget {
 impl FromStr for Budget {
     type Err = Error;
 
-    /// Reads `5/day`, `10/million` or `1%`; spaces around the parts do not matter.
+    /// Parses `5/day`, `10/million` or `1%`. Whitespace around the parts is ignored.
     fn from_str(text: &str) -> Result<Self, Error> {
         let refuse = |reason| Error::Budget { text: text.into(), reason };
         let trimmed = text.trim();

@@ -1,23 +1,25 @@
-//! What a calibration learns from rows that analysts labelled.
+//! Adjusts a calibrator with analyst feedback.
 
 use super::Calibrator;
 
-/// Steps, in decades of the tail, in which the law beyond the 95th percentile is kept once rows
-/// were labelled: that far a tail between two steps is off at most.
+/// Knot spacing above the 95th percentile after feedback, in decades of the tail. It is also the
+/// maximum error between two knots.
 const STEP: f32 = 0.05;
 
-/// Tail up to which the steps are kept: no budget asks for more, as that is one row in 10^8.
+/// Highest tail that gets evenly spaced knots. No budget needs more than one row in 10^8.
 const FINE: f32 = 8.0;
 
 impl Calibrator {
-    /// This calibration after rows that are known to be benign, with these scores. How often
-    /// benign rows reach a score is learnt as a rate: with the fitted law as prior, worth one row,
-    /// each labelled row that reaches the score adds one (the Gamma prior of a Poisson rate,
-    /// Murphy 2012, chapter 3), so that a tail falls by log10(1 + k). One label moves a threshold
-    /// a little, ten as far as one decade of the budget; none opens it for whatever scores less.
+    /// Returns this calibrator updated with the `scores` of rows labelled benign.
     ///
-    /// Rows that score `threat` or more teach nothing: a row known to be a threat scores so high.
-    /// Infinity is no such row.
+    /// The rate at which benign rows reach a score is treated as a Poisson rate with a Gamma prior
+    /// (Murphy 2012, chapter 3). The fitted distribution counts as one row, and each labelled row
+    /// that reaches the score adds one, so the tail drops by log10(1 + k). One label moves a
+    /// threshold slightly, and ten move it by one decade of the budget. No label suppresses all
+    /// lower scores.
+    ///
+    /// Scores of at least `attack_score`, the score of a known attack, are ignored. Pass infinity
+    /// if there is none.
     pub fn with_benign(&self, scores: &[f32], threat: f32) -> Self {
         let Some(&(last, floor)) = self.parts.knots.last() else { return self.clone() };
         let counts = |s: &f32| s.is_finite() && *s > last && *s < threat;
@@ -36,8 +38,8 @@ impl Calibrator {
         kept.retain(|s| *s > last);
         let mut parts = self.parts.clone();
         parts.knots.extend(kept.into_iter().map(|s| (s, tail(s))));
-        // Beyond the highest labelled row the law is what it was: a generalised Pareto law over a
-        // higher threshold has the same shape (Pickands 1975).
+        // The distribution is unchanged above the highest labelled score: a generalized Pareto
+        // distribution keeps its shape over a higher threshold (Pickands 1975).
         parts.beyond = f64::from(self.tail(highest));
         parts.scale += parts.shape * (f64::from(highest) - f64::from(last));
         Self { parts }
@@ -65,7 +67,7 @@ mod tests {
         assert!(once.score_at(3.0) > before.score_at(3.0));
         let nine = before.with_benign(&[12.0; 9], f32::INFINITY);
         assert!((before.tail(12.0) - nine.tail(12.0) - 1.0).abs() < 1e-5);
-        // What scores higher is as rare as it was, and what is ordinary stays so.
+        // Higher scores and ordinary scores keep their tails.
         for score in [0.5, 1.0, 12.1, 14.0, 40.0] {
             assert!((once.tail(score) - before.tail(score)).abs() < 1e-3, "{score}");
         }

@@ -4,7 +4,7 @@ use threat::entropy::Rng;
 
 type Draw = fn(&mut Rng) -> f32;
 
-/// Laws with tails lighter than, equal to and heavier than the exponential, and two with ties.
+/// Distributions with lighter, equal and heavier tails than the exponential, plus two with ties.
 const LAWS: [(&str, Draw); 7] = [
     ("normal", |r| r.normal() as f32),
     ("uniform", |r| r.unit() as f32),
@@ -46,7 +46,8 @@ fn small_samples_follow_the_recipe_exactly() {
     assert!(near(c.tail(50.0), 52.0 / 101.0));
     assert!(near(c.tail(49.5), 52.0 / 101.0));
     assert!(near(c.tail(95.0), 7.0 / 101.0));
-    // Five above 95, their mean excess is 3; too few to tell another shape than the usual 1/4.
+    // Five scores exceed 95, with a mean excess of 3. That is too few to move the shape from its
+    // prior of 1/4.
     assert!(near(c.tail(98.0), 5.0 / 101.0 * (1.0f64 + 0.25 * 3.0 / 2.25).powi(-4)));
     assert_eq!(c.tail(f32::INFINITY), TAIL_MAX);
     assert_eq!(c.tail(f32::NAN), 0.0);

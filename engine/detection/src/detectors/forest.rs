@@ -1,10 +1,10 @@
-//! Isolation forest (Liu, Ting, Zhou: "Isolation Forest", ICDM 2008): rows that random splits
-//! separate early are anomalous.
+//! Isolation forest (Liu, Ting and Zhou, "Isolation Forest", ICDM 2008): rows that random splits
+//! isolate early are anomalous.
 //!
-//! The score is 1 + log2 of the paper's s, that is 1 − E[h]/c(ψ): it ranks rows as s does, is 0 for
-//! a row of average depth and below 1 always, and is linear in the path lengths, so that the
-//! contributions of columns add up to it exactly. Trees have a fixed shape of eight levels without
-//! pointers, so that scoring takes no branch. Growing and walking one tree is in `tree`.
+//! The score is 1 + log2 of the paper's s, that is, 1 − E[h]/c(ψ). It ranks rows as s does, is 0 at
+//! average depth and always below 1. It is linear in the path lengths, so column contributions sum
+//! to it exactly. Trees have a fixed, pointer-free shape of eight levels, which makes scoring
+//! branchless. `tree` grows and traverses a single tree.
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
@@ -18,28 +18,29 @@ use threat::entropy::Rng;
 mod tree;
 use tree::{LANES, Step, StoredTree, Tree, average_path};
 
-/// Trees: the paper's number; path lengths have converged well before.
+/// Number of trees, as in the paper. Path lengths converge well before this.
 pub const FOREST_TREES: usize = 100;
 
-/// Rows that each tree sees: the paper's number. More would hide anomalies among their neighbours.
+/// Sample size per tree, as in the paper. Larger samples mask anomalies among their neighbours.
 pub const FOREST_SAMPLE: usize = 256;
 
-/// Rows needed to train: with fewer, trees of a few splits cannot tell rows apart.
+/// Minimum number of training rows. With fewer, the trees are too shallow to separate rows.
 pub const FOREST_ROWS: usize = 64;
 
-/// Columns that a forest reads at most: a row is padded to a power of two up to this, and a column
-/// number fits the artifact's one byte.
+/// Maximum number of columns. Rows are padded to a power of two up to this width, and a column
+/// index must fit in one artifact byte.
 pub const FOREST_COLUMNS: usize = 128;
 
-/// Rows walked through a tree before the next tree: they stay in the first-level cache with it.
+/// Number of rows run through one tree before the next, chosen so that rows and tree stay in L1
+/// cache.
 const TILE_ROWS: usize = 128;
 
-/// Version of the artifact's bytes.
+/// Artifact format version.
 const FORMAT: u8 = 1;
 
 const NAME: &str = "forest";
 
-/// This detector's line of the catalogue.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Forest,
     summary: "isolation forest: how few random splits separate a row from the benign ones",
@@ -51,11 +52,11 @@ pub const ENTRY: Entry = Entry {
 /// A trained forest.
 #[derive(Debug)]
 pub struct Forest {
-    /// Encoded columns.
+    /// Number of encoded columns.
     width: usize,
-    /// Rows that each tree was grown from.
+    /// Sample size per tree.
     sample: usize,
-    /// The sum of path lengths that scores 0.
+    /// The total path length that scores 0.
     usual: f32,
     trees: Vec<Tree>,
 }
@@ -71,7 +72,7 @@ fn invalid(reason: impl Into<String>) -> Error {
     Error::Invalid { detector: NAME, reason: reason.into() }
 }
 
-/// Grows a forest from the block's encoded columns.
+/// Trains a forest on the block's encoded columns.
 pub fn train(block: &Block, options: &TrainOptions) -> Result<Arc<dyn Model>, Error> {
     Ok(Arc::new(Forest::train(block, options)?))
 }
@@ -82,7 +83,7 @@ pub fn decode(bytes: &[u8]) -> Result<Arc<dyn Model>, Error> {
 }
 
 impl Forest {
-    /// Grows [`FOREST_TREES`] trees, each from its own random stream and rows.
+    /// Grows [`FOREST_TREES`] trees, each from its own random sample of rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = block.encoded.nrows();
         if rows < FOREST_ROWS {
@@ -95,7 +96,7 @@ impl Forest {
         let mut rng = Rng::fork(options.seed, "forest");
         let mut chosen = Vec::with_capacity(sample * width);
         let trees = (0..FOREST_TREES).map(|_| {
-            // The first steps of Fisher–Yates: a sample without replacement.
+            // A partial Fisher–Yates shuffle samples without replacement.
             chosen.clear();
             for i in 0..sample {
                 order.swap(i, i + rng.below(rows - i));
@@ -106,7 +107,7 @@ impl Forest {
         Ok(Self::of(width, sample, trees.collect()))
     }
 
-    /// Loads a forest and checks that every tree is whole.
+    /// Loads a forest and validates every tree.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let stored: Stored = codec::decode(FORMAT, bytes)?;
         let (width, sample) = (stored.width as usize, stored.sample as usize);
@@ -123,12 +124,12 @@ impl Forest {
         Self { width, sample, usual: trees.len() as f32 * average_path(sample) as f32, trees }
     }
 
-    /// Score for a sum of path lengths over all trees.
+    /// Converts a total path length over all trees to a score.
     fn score_of(&self, lengths: f32) -> f32 {
         1.0 - lengths / self.usual
     }
 
-    /// Scores `rows x width` into `out`, in tiles of rows padded to `W` columns.
+    /// Scores a `rows x width` matrix into `out`, in tiles of rows padded to `W` columns.
     fn score_rows<const W: usize>(&self, rows: &[f32], out: &mut Vec<RowScore>) {
         let mut tile = [[0.0f32; W]; TILE_ROWS];
         let mut lengths = [0.0f32; TILE_ROWS];
@@ -181,8 +182,8 @@ impl Model for Forest {
         Box::new(ForestScorer(self))
     }
 
-    /// Contributions follow the path (after Saabas): each split changes the expected path length,
-    /// and the change belongs to the split's column.
+    /// Attributes the score along each path (after Saabas): a split's change in expected path
+    /// length is credited to the split's column.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         let Some(values) = block.encoded.outer_iter().nth(row).map(|r| r.to_vec()) else {
             return Explanation::default();
@@ -206,7 +207,7 @@ impl Model for Forest {
         Explanation::of_shares(score, base, &shares)
     }
 
-    /// The splits of the tree that sets the row apart soonest.
+    /// Describes the splits of the tree that isolates the row first.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         let values = row.block.encoded.row(row.row).to_vec();
         if values.len() != self.width {
@@ -234,7 +235,7 @@ impl Model for Forest {
     }
 }
 
-/// A forest at work; it keeps nothing between blocks.
+/// A stateless scorer.
 struct ForestScorer(Arc<Forest>);
 
 impl Scorer for ForestScorer {

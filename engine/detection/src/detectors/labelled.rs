@@ -1,15 +1,14 @@
-//! Labelled rows: gradient-boosted trees on histograms (Friedman: "Greedy function approximation",
-//! Annals of Statistics 2001; leaf-wise growth after Ke et al.: "LightGBM", NIPS 2017) say how much
-//! a row is like the attacks that were labelled in training.
+//! Supervised detector: histogram-based gradient-boosted trees that score how closely a row
+//! resembles the labelled attacks (Friedman, "Greedy function approximation", Annals of Statistics
+//! 2001; leaf-wise growth after Ke et al., "LightGBM", NIPS 2017).
 //!
-//! The one detector that learns from attacks. It reads amounts in their own units and, of each
-//! kind, the share of attacks among the training rows of that kind. Its score is the logarithm of
-//! the odds for an attack. Whether labels of one place hold in another is not known here: what its
-//! answer is worth is measured in training and weighed in the ensemble. Growing a tree is in
-//! `grow`.
+//! This is the only detector that trains on attacks. It uses numeric features in their native units
+//! and target-encodes categories by their attack rate. The score is the log-odds of an attack.
+//! Training measures how well the labels generalize, and the ensemble weights the detector
+//! accordingly. `grow` grows a single tree.
 //!
-//! From few attacks, randomised trees (`random`) learn more. They read amounts by their logarithm
-//! and kinds by how rare they are among benign rows, and score from 0 to 1.
+//! With few attacks, extremely randomized trees (`random`) perform better. They use log-scaled
+//! numeric features, encode categories by their rarity among benign rows, and score from 0 to 1.
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train};
@@ -25,39 +24,40 @@ mod grow;
 mod random;
 use grow::{Binned, Node, Tree};
 
-/// Trees: with the step below, the loss on held-out rows of the public tables had long levelled.
+/// Number of boosted trees. At this learning rate, held-out loss on the public tables plateaus much
+/// earlier.
 pub const LABELLED_TREES: usize = 200;
 
-/// Part of a tree's answer that is added: small steps generalise better than few large ones.
+/// Shrinkage applied to each tree. Many small steps generalize better than a few large ones.
 const STEP: f64 = 0.1;
 
-/// Attacks and benign rows needed: with fewer of either, splits fit single rows.
+/// Minimum number of rows in each class. With fewer, splits fit individual rows.
 pub const LABELLED_ROWS: usize = 10;
 
-/// Attacks from which trees are boosted. Within the public training tables randomised trees were
-/// ahead up to here; but they grow with every attack, and boosted ones do not.
+/// Minimum number of attacks for boosting. Randomized trees performed better below this on the
+/// public training tables, but they grow with every attack, and boosted trees do not.
 pub const BOOSTED_ATTACKS: usize = 1_000;
 
-/// Randomised trees: their mean moves in steps of under one percent.
+/// Number of randomized trees, so that their mean moves in steps of under 1%.
 const RANDOM_TREES: usize = 150;
 
-/// Columns read at most: bounds an artifact and a row's cost.
+/// Maximum number of columns. It bounds the artifact size and the cost per row.
 pub const LABELLED_COLUMNS: usize = 512;
 
-/// Prior rows behind a kind's share of attacks, at the share of all rows: a kind seen once must not
-/// give its row's label away.
+/// Pseudo-count that smooths a category's attack rate toward the global rate, so that a value seen
+/// once does not leak its row's label.
 const KIND_PRIOR: f64 = 10.0;
 
-/// Columns that a path names: those that moved the score most.
+/// Number of columns named in a decision path, by largest effect on the score.
 const SHOWN: usize = 6;
 
-/// Version of the bytes of boosted trees, and of randomised ones.
+/// Artifact format versions for boosted and randomized trees.
 const FORMAT: u8 = 1;
 const RANDOM_FORMAT: u8 = 2;
 
 const NAME: &str = "labelled";
 
-/// This detector's line of the catalogue.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Labelled,
     summary: "trees: how much a row is like attacks that were labelled in training",
@@ -71,19 +71,19 @@ pub const ENTRY: Entry = Entry {
     decode: |bytes| Ok(Arc::new(Labelled::decode(bytes)?)),
 };
 
-/// Trained trees.
+/// A trained tree ensemble.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Labelled {
-    /// Numeric columns; kinds follow them.
+    /// Number of numeric columns. Categorical columns follow them.
     numeric: usize,
-    /// Of each kind column: what the trees read of each value, ascending by hash.
+    /// For each categorical column, the encoding of each value, sorted by hash.
     kinds: Vec<Vec<(u64, f32)>>,
-    /// What they read of a value never seen.
+    /// The encoding of an unseen value.
     usual: f32,
-    /// Log odds before any tree.
+    /// Log-odds before the first tree.
     start: f64,
     trees: Vec<Tree>,
-    /// The trees are randomised ones. The version of the bytes says so.
+    /// Whether the trees are randomized. Derived from the format version.
     #[serde(skip)]
     random: bool,
 }
@@ -96,7 +96,8 @@ fn probability(odds: f64) -> f64 {
     1.0 / (1.0 + (-odds).exp())
 }
 
-/// How many rows are attacks, if there are `needed` of each side and the columns can be read.
+/// Returns the number of attacks, after checking that each class has `needed` rows and the width is
+/// supported.
 fn attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error> {
     let attacks = attack.iter().filter(|a| **a).count();
     let got = attacks.min(block.len().saturating_sub(attacks));
@@ -110,12 +111,12 @@ fn attacks(block: &Block, attack: &[bool], needed: usize) -> Result<usize, Error
 }
 
 impl Labelled {
-    /// Learns from rows of which `attack` says what they are. Draws nothing: the same rows give the
-    /// same trees.
+    /// Trains boosted trees on rows labelled by `attack`. Training is deterministic and needs no
+    /// seed.
     ///
     /// # Errors
-    /// [`Error::TooFewRows`] with under [`LABELLED_ROWS`] of either side, [`Error::Invalid`] with
-    /// too many columns.
+    /// Returns [`Error::TooFewRows`] if either class has fewer than [`MIN_LABELLED_ROWS`] rows, or
+    /// [`Error::Invalid`] if there are too many columns.
     pub fn train(block: &Block, attack: &[bool]) -> Result<Self, Error> {
         let attacks = attacks(block, attack, LABELLED_ROWS)?;
         let share = attacks as f64 / attack.len() as f64;
@@ -145,11 +146,11 @@ impl Labelled {
         Ok(model)
     }
 
-    /// Learns randomised trees. The same rows and seed give the same trees.
+    /// Trains randomized trees. The same rows and seed give the same trees.
     ///
     /// # Errors
-    /// [`Error::TooFewRows`] without a row of either side, [`Error::Invalid`] with too many
-    /// columns.
+    /// Returns [`Error::TooFewRows`] if either class is empty, or [`Error::Invalid`] if there are
+    /// too many columns.
     pub fn randomised(block: &Block, attack: &[bool], seed: u64) -> Result<Self, Error> {
         let attacks = attacks(block, attack, 1)?;
         let benign = (block.len() - attacks) as f64;
@@ -175,7 +176,7 @@ impl Labelled {
         Ok(model)
     }
 
-    /// All rows as the trees read them, column by column.
+    /// Returns the tree inputs of all rows, in column-major order.
     fn columns(&self, block: &Block) -> Vec<Vec<f32>> {
         let mut values = vec![Vec::with_capacity(block.len()); self.width()];
         let mut row = Vec::new();
@@ -186,10 +187,10 @@ impl Labelled {
         values
     }
 
-    /// Loads trees and checks that each is whole.
+    /// Loads a model and validates every tree.
     ///
     /// # Errors
-    /// [`Error::Codec`], [`Error::Invalid`].
+    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let random = bytes.first() == Some(&RANDOM_FORMAT);
         let (format, nodes) =
@@ -217,7 +218,7 @@ impl Labelled {
         self.numeric + self.kinds.len()
     }
 
-    /// The columns of a row as the trees read them.
+    /// Writes the tree inputs of one row to `out`.
     fn row(&self, block: &Block, row: usize, out: &mut Vec<f32>) {
         out.clear();
         out.extend(block.raw.row(row));
@@ -242,7 +243,7 @@ impl Labelled {
     }
 }
 
-/// Share of attacks among the rows of each value, ascending by value.
+/// Returns the smoothed attack rate of each value, sorted by value.
 fn shares<'a>(rows: impl Iterator<Item = (&'a u64, &'a bool)>, usual: f64) -> Vec<(u64, f32)> {
     let mut rows: Vec<(u64, bool)> = rows.map(|(&v, &a)| (v, a)).collect();
     rows.sort_unstable();
@@ -264,8 +265,8 @@ impl Model for Labelled {
         Box::new(LabelledScorer { model: self, row: Vec::new() })
     }
 
-    /// Each split on a row's path changes the odds expected there; the change belongs to the
-    /// split's column (after Saabas), so that the shares add up to the score.
+    /// Credits each split's change in expected log-odds to the split's column (after Saabas), so
+    /// that the contributions sum to the score.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         if self.check(block).is_err() || row >= block.len() {
             return Explanation::default();
@@ -286,7 +287,7 @@ impl Model for Labelled {
         Explanation::of_shares(self.score(&values), base as f32, &shares)
     }
 
-    /// What each column does to the odds: no single one of the many splits says much.
+    /// Describes each column's effect on the odds, since no single split is informative.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         let mut columns = self.explain(row.block, row.row).contributions;
         columns.sort_by(|a, b| b.1.abs().total_cmp(&a.1.abs()).then(a.0.cmp(&b.0)));
@@ -319,7 +320,7 @@ impl Model for Labelled {
     }
 }
 
-/// Trees at work; they keep nothing between blocks.
+/// A stateless scorer.
 struct LabelledScorer {
     model: Arc<Labelled>,
     row: Vec<f32>,

@@ -1,4 +1,4 @@
-//! One file or folder per detector, and the catalogue that lists them.
+//! The detectors, one per module, and the catalogue that lists them.
 
 use crate::detector::Entry;
 
@@ -9,7 +9,7 @@ pub mod neighbours;
 pub mod sequence;
 pub mod users;
 
-/// Every detector, in the order in which votes are shown.
+/// All detectors, in the order in which votes are displayed.
 pub const CATALOGUE: &[Entry] = &[
     forest::ENTRY,
     sequence::ENTRY,

@@ -1,9 +1,9 @@
-//! Neighbours: the mean city-block distance from a row to the three nearest of a seeded sample of
-//! benign rows (after Ramaswamy, Rastogi, Shim: "Efficient algorithms for mining outliers from
-//! large data sets", SIGMOD 2000).
+//! Nearest-neighbour detector: the mean Manhattan distance from a row to its three nearest
+//! neighbours in a seeded sample of benign rows (after Ramaswamy, Rastogi and Shim, "Efficient
+//! algorithms for mining outliers from large data sets", SIGMOD 2000).
 //!
-//! Every row is compared with the whole sample, many points at a time and first roughly (`scan`),
-//! which changes no result. There is no tree to descend: at twenty columns one would be slower.
+//! Each row is compared with the whole sample. The scan is vectorized and uses a coarse prefilter
+//! (`scan`) that never changes the result. A spatial index would be slower at twenty columns.
 
 use crate::block::Block;
 use crate::detector::{Entry, Error, Explanation, Model, RowScore, Scorer, Train, TrainOptions};
@@ -18,32 +18,32 @@ use threat::entropy::Rng;
 mod scan;
 use scan::{Near, Points};
 
-/// Benign rows that a row is compared with: as many as keep the score of a row of forty columns
-/// within 5 µs.
+/// Size of the benign sample: the most that keeps scoring a 40-column row within 5 µs.
 pub const NEIGHBOUR_POINTS: usize = 3_000;
 
-/// The nearest of them that count.
+/// Number of nearest neighbours that are averaged.
 pub const NEAREST: usize = 3;
 
-/// Columns named that part a row from a neighbour.
+/// Number of columns named when describing the difference from a neighbour.
 const SHOWN: usize = 3;
 
-/// Rows needed to train: with fewer, three neighbours say nothing about density.
+/// Minimum number of training rows. With fewer, three neighbours do not estimate density.
 pub const NEIGHBOUR_ROWS: usize = 64;
 
-/// Columns that may be read at most: bounds an artifact and a row's cost.
+/// Maximum number of columns. It bounds the artifact size and the cost per row.
 pub const NEIGHBOUR_COLUMNS: usize = 128;
 
-/// Points whose own distances make the baseline: enough for a mean, few enough to train at once.
+/// Number of points used for the baseline distances: enough for a mean, few enough for fast
+/// training.
 const BASELINE_POINTS: usize = 256;
 
-/// Version of the artifact's bytes, and of the order in which distances are added up: stored models
-/// give the bits that they gave. 2: eight sums.
+/// Artifact format version. It also fixes the summation order of distances, so stored models
+/// reproduce their scores bit for bit. Version 2 uses eight partial sums.
 const FORMAT: u8 = 2;
 
 const NAME: &str = "neighbours";
 
-/// This detector's line of the catalogue.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Neighbours,
     summary: "neighbours: the distance to the three nearest of a sample of benign rows",
@@ -52,7 +52,7 @@ pub const ENTRY: Entry = Entry {
     decode,
 };
 
-/// The sample and what is typical in it.
+/// A sample of benign rows with its baseline distances.
 #[derive(Debug)]
 pub struct Neighbours {
     stored: Stored,
@@ -62,11 +62,11 @@ pub struct Neighbours {
 #[derive(Debug, Serialize, Deserialize)]
 struct Stored {
     width: u32,
-    /// Training row of each point, ascending.
+    /// Training row index of each point, ascending.
     rows: Vec<u32>,
     /// `points x width`.
     values: Vec<f32>,
-    /// Mean distance of benign rows from their nearest, column by column.
+    /// Mean per-column distance between benign rows and their nearest neighbours.
     typical: Vec<f32>,
 }
 
@@ -107,7 +107,7 @@ impl Neighbours {
         Ok(model)
     }
 
-    /// Loads a sample and checks its shape.
+    /// Loads a sample and validates its shape.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         Self::load(codec::decode(FORMAT, bytes)?)
     }
@@ -133,7 +133,7 @@ impl Neighbours {
         Ok(Self { stored, points })
     }
 
-    /// Mean distance, column by column, of points from the nearest others.
+    /// Returns the mean per-column distance between points and their nearest neighbours.
     fn typical(&self) -> Vec<f32> {
         let (width, count) = (self.stored.width as usize, self.stored.rows.len());
         let step = count.div_ceil(BASELINE_POINTS);
@@ -141,7 +141,7 @@ impl Neighbours {
         let mut asked = 0;
         for own in (0..count).step_by(step) {
             let row = self.point(own);
-            // One more than counts, since the point finds itself (or an equal one) first.
+            // Fetch one extra neighbour, because the point matches itself (or a duplicate) first.
             let near = self.points.nearest::<{ NEAREST + 1 }>(row);
             let skip = near.iter().position(|n| n.point as usize == own).unwrap_or(NEAREST);
             for (_, n) in near.iter().enumerate().filter(|(i, _)| *i != skip) {
@@ -191,7 +191,7 @@ impl Model for Neighbours {
         Box::new(NeighboursScorer(self))
     }
 
-    /// A column's contribution is its share of the distance beyond what it is between benign rows.
+    /// A column contributes its share of the distance in excess of the benign baseline.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         let Some(values) = block.encoded.outer_iter().nth(row).map(|r| r.to_vec()) else {
             return Explanation::default();
@@ -211,7 +211,7 @@ impl Model for Neighbours {
         Explanation::of_shares(mean(&near), base as f32, &shares)
     }
 
-    /// How far the nearest benign rows are, and what parts the row from each.
+    /// Describes the distance to the nearest benign rows and the main differences from each.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         let values = row.block.encoded.row(row.row).to_vec();
         if values.len() != self.stored.width as usize {
@@ -233,7 +233,7 @@ impl Model for Neighbours {
     }
 }
 
-/// A neighbour in words: the columns that part it most from the row.
+/// Describes a neighbour by the columns in which it differs most from the row.
 fn words(row: &Observed<'_>, values: &[f32], point: &[f32]) -> String {
     let gap = |c: usize| (values[c] - point[c]).abs();
     let mut order: Vec<usize> = (0..values.len()).filter(|&c| gap(c) > 0.0).collect();
@@ -246,7 +246,7 @@ fn words(row: &Observed<'_>, values: &[f32], point: &[f32]) -> String {
     }
 }
 
-/// Neighbours at work; it keeps nothing between blocks.
+/// A stateless scorer.
 struct NeighboursScorer(Arc<Neighbours>);
 
 impl Scorer for NeighboursScorer {

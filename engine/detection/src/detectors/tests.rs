@@ -1,4 +1,4 @@
-//! What tests of detectors share.
+//! Shared helpers for detector tests.
 
 use super::CATALOGUE;
 use crate::block::{Block, History};
@@ -10,7 +10,8 @@ use ndarray::Array2;
 use std::sync::Arc;
 use threat::{EntityId, Timestamp};
 
-/// A block of numeric columns `n0`, `n1`, … whose encoded and raw values are `value(row, column)`.
+/// Builds a block of numeric columns `n0`, `n1`, … whose raw and encoded values are `value(row,
+/// column)`.
 pub fn block(rows: usize, width: usize, mut value: impl FnMut(usize, usize) -> f32) -> Block {
     let numeric = (0..width).map(|i| Numeric {
         name: format!("n{i}"),
@@ -38,7 +39,7 @@ pub fn block(rows: usize, width: usize, mut value: impl FnMut(usize, usize) -> f
     }
 }
 
-/// The scores of a fresh scorer.
+/// Scores `block` with a fresh scorer.
 pub fn scores(model: Arc<dyn Model>, block: &Block) -> Vec<f32> {
     let mut out = vec![];
     model.scorer().score(block, &mut out).unwrap();
@@ -51,13 +52,14 @@ pub fn scores(model: Arc<dyn Model>, block: &Block) -> Vec<f32> {
         .collect()
 }
 
-/// How a row came to its score, with an encoder that learnt from the block itself.
+/// Returns a row's decision path, using an encoder fitted to the block itself.
 pub fn path(model: &dyn Model, block: &Block, row: usize) -> Vec<String> {
     let encoder = Encoder::fit(&block.schema, &block.raw, &block.categories);
     model.path(&Observed { block, row, encoder: &encoder })
 }
 
-/// Area under the ROC curve: how often a loud score is above a quiet one, ties half.
+/// Returns the area under the ROC curve: the probability that an anomalous score exceeds a benign
+/// one, with ties counting half.
 pub fn auc(quiet: &[f32], loud: &[f32]) -> f64 {
     let wins: f64 = loud
         .iter()

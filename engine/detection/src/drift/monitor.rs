@@ -1,30 +1,28 @@
-//! Watches over all voters of all classes.
+//! Drift monitoring for every voter of every event class.
 
 use super::{Alarm, Change, RUN_LENGTH, Watch};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::{Ballot, DetectorKind, EntityId, EventClass, Timestamp, Verdict};
 
-/// Entities of a class that were observed last; none of them is observed again until so many
-/// others were. A burst of one host is one observation, and a quiet network still gives some.
+/// Number of most recently observed entities per class that are skipped. A burst from one host
+/// counts as one observation, while a quiet network still yields some.
 const RECENT: usize = 16;
 
-/// What is known of one voter's drift on one class.
+/// The drift status of one voter on one event class.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Drift {
-    /// The class of events.
     pub class: EventClass,
-    /// The voter.
     pub detector: DetectorKind,
-    /// Observations in all.
+    /// Total number of observations.
     pub observations: u64,
-    /// Alarms under the present models; observations go on after each.
+    /// Number of alarms under the current bundle. Monitoring continues after each.
     pub alarms: u32,
-    /// Event time of the first of them.
+    /// Event time of the first alarm.
     pub first: Timestamp,
-    /// Event time of the last.
+    /// Event time of the latest alarm.
     pub last: Timestamp,
-    /// What the last one was.
+    /// The kind of change in the latest alarm.
     pub change: Change,
 }
 
@@ -36,7 +34,7 @@ struct Watched {
     drift: Option<Drift>,
 }
 
-/// The watches. A change of models starts its watches over.
+/// One drift detector per class and voter. A bundle change resets them.
 #[derive(Clone, Debug, Default)]
 pub struct Monitor {
     watched: BTreeMap<(EventClass, DetectorKind), Watched>,
@@ -44,8 +42,8 @@ pub struct Monitor {
 }
 
 impl Monitor {
-    /// Takes a verdict on an event that nothing speaks against: threats and what rules matched are
-    /// expected to score high.
+    /// Observes a verdict. Flagged events and rule matches are ignored, because they are expected
+    /// to score high.
     pub fn observe(
         &mut self,
         class: EventClass,
@@ -73,7 +71,7 @@ impl Monitor {
         }
     }
 
-    /// The voters whose scores have changed under the present models.
+    /// Returns the voters that have drifted under the current bundle.
     pub fn drifts(&self) -> Vec<Drift> {
         let with_all = |w: &Watched| Some(Drift { observations: w.observations, ..w.drift? });
         self.watched.values().filter_map(with_all).collect()

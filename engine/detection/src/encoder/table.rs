@@ -1,19 +1,20 @@
-//! One category column: how often each value occurred, and a table that gives its surprisal.
+//! Encoding of one categorical column: value counts and a lookup table of surprisals.
 //!
-//! The table uses open addressing with a fixed mix, so that lookups cost one or two cache lines
-//! and equal counts make equal tables. Values are stable hashes; their texts are not here.
+//! The table uses open addressing with a fixed hash mix, so a lookup touches one or two cache lines
+//! and equal counts give equal tables. Only stable hashes of the values are stored.
 
 use super::ln_from_one;
 use serde::{Deserialize, Serialize};
 
-/// Distinct values kept of one category column: the most frequent. Rarer ones encode as unseen,
-/// which at this many values differs by little; a column with more of them is an identifier.
+/// Maximum number of distinct values per column; the most frequent are retained. Rarer values
+/// encode as unseen, which makes little difference at this size. A column with more values is an
+/// identifier.
 pub const CATEGORY_VALUES: usize = 65_536;
 
-/// Added to each value's count (the Jeffreys prior of a category).
+/// Pseudo-count added to each value (Jeffreys prior).
 const PRIOR: f64 = 0.5;
 
-/// A slot of the table; a surprisal of −1 marks it empty.
+/// A table slot. A surprisal of −1 marks it as empty.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Slot {
     hash: u64,
@@ -22,18 +23,18 @@ struct Slot {
 
 const EMPTY: Slot = Slot { hash: 0, surprisal: -1.0 };
 
-/// What was learnt about one category column.
+/// The encoder of one categorical column.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct CategoryCode {
-    /// Hash and count of each kept value, ascending by hash.
+    /// `(hash, count)` of each retained value, sorted by hash.
     counts: Vec<(u64, u64)>,
-    /// Distinct values seen, kept or not.
+    /// Number of distinct training values, including those not retained.
     distinct: u64,
     unseen: f32,
     slots: Vec<Slot>,
 }
 
-/// The serialised form.
+/// The serialized form.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Parts {
     counts: Vec<(u64, u64)>,
@@ -68,15 +69,15 @@ impl CategoryCode {
         if !counts.is_sorted_by(|a, b| a.0 < b.0) || sum.is_none_or(|s| s > rows) {
             return Err("category counts unsorted or above the number of rows".into());
         }
-        // A column of identities has no counts.
+        // Identity columns have no counts.
         Ok(Self::build(counts, distinct, if distinct == 0 { 0 } else { rows }))
     }
 
     fn build(counts: Vec<(u64, u64)>, distinct: u64, rows: u64) -> Self {
-        // V: the distinct values seen, and one for all that were not.
+        // V is the number of distinct values, plus one for all unseen values.
         let total = rows as f64 + PRIOR * (distinct + 1) as f64;
         let surprisal = |count: u64| ln_from_one(total / (count as f64 + PRIOR)) as f32;
-        // At most half full, so that probes stay short.
+        // Keep the load factor at or below one half, so that probes stay short.
         let mut slots = vec![EMPTY; (counts.len() * 2).next_power_of_two().max(2)];
         let mask = slots.len() - 1;
         for &(hash, count) in &counts {
@@ -89,7 +90,7 @@ impl CategoryCode {
         Self { counts, distinct, unseen: surprisal(0), slots }
     }
 
-    /// −ln((k + ½)/(n + ½V)) for a value seen k times in n rows.
+    /// Returns −ln((k + ½)/(n + ½V)) for a value seen k times in n rows.
     #[inline]
     pub(super) fn surprisal(&self, hash: u64) -> f32 {
         let mask = self.slots.len() - 1;
@@ -115,8 +116,8 @@ impl CategoryCode {
     }
 }
 
-/// Where a hash's probe starts, before the mask: the high bits of a product with 2^64/φ, so that
-/// even consecutive numbers spread.
+/// Returns the unmasked probe start. Fibonacci hashing (multiplying by 2^64/φ) spreads even
+/// consecutive keys.
 fn start(hash: u64) -> usize {
     (hash.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 32) as usize
 }

@@ -135,7 +135,7 @@ proptest! {
         let raw = Array2::from_shape_fn((rows.len(), 4), |(r, c)| rows[r].0[c]);
         let kinds = Array2::from_shape_fn((rows.len(), 2), |(r, c)| rows[r].1[c] % 9);
         let all = encoder.encode(raw.view(), kinds.view());
-        // Column-major storage must not matter either.
+        // Column-major storage must give the same result.
         let turned = raw.t().as_standard_layout().into_owned();
         let all_turned = encoder.encode(turned.t(), kinds.view());
         for r in 0..rows.len() {

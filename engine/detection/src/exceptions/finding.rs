@@ -1,4 +1,4 @@
-//! Exceptions and findings: which one would have hidden a finding, and which findings one would.
+//! Proposes an exception for a finding, and tests whether an exception would suppress a finding.
 
 use super::Place;
 use crate::incidents::target_host;
@@ -7,8 +7,8 @@ use threat::entity::Entity;
 use threat::exception::{Exception, MODELS};
 use threat::{Host, Text, Threat};
 
-/// The narrowest exception that hides a finding: who it is about, what found it, and the address
-/// with which it all was, if there is one alone. Reason and times are left to a person.
+/// Returns the narrowest exception that suppresses a finding: its entity, the rules or models that
+/// raised it, and its peer address if there is exactly one. The user supplies the reason and times.
 pub fn proposed(threat: &Threat) -> Exception {
     let mut rules: BTreeSet<Text> = threat.rules.kept.keys().cloned().collect();
     if !threat.voters.is_empty() || rules.is_empty() {
@@ -25,7 +25,7 @@ pub fn proposed(threat: &Threat) -> Exception {
     Exception { host, account, address: peer(threat), rules, ..Exception::default() }
 }
 
-/// The one address that all of a finding was done to, or with.
+/// Returns the finding's peer address, if all of its events share one.
 fn peer(threat: &Threat) -> Option<Text> {
     let mut peers = threat.targets.kept.keys().map(|target| match target_host(target) {
         Some((Host::Ip(address), _)) => Some(address),
@@ -36,8 +36,8 @@ fn peer(threat: &Threat) -> Option<Text> {
     alone.then(|| first.to_string().into())
 }
 
-/// Whether an exception would have hidden all of a finding, as far as the finding tells: it names
-/// rules by their titles, and its accounts and peers not always.
+/// Returns `true` if `exception` would have suppressed the whole finding. This is approximate,
+/// because a finding records rules by title and does not always record its accounts and peers.
 pub fn hides(exception: &Exception, threat: &Threat) -> bool {
     let place = |text: &Text| Place::of(text);
     let host = |text: &Text| match &threat.entity {

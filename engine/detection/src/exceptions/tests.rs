@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use threat::event::{Flow, Origin};
 use threat::{Ballot, Body, DetectorKind, Endpoint, RuleHit, Timestamp, Vote};
 
-/// From which score on the models' vote is a threat.
+/// The score at which the models' vote flags an event.
 const THRESHOLD: f32 = 3.0;
 
 fn event(src: &str, dst: &str) -> Event {
@@ -19,7 +19,7 @@ fn event(src: &str, dst: &str) -> Event {
     event
 }
 
-/// A verdict for which these rules, and the models if they have a score, make a threat.
+/// Builds a verdict flagged by `rules`, and also by the models if `score` reaches the threshold.
 fn verdict(rules: &[&str], score: f32) -> Verdict {
     let hit = |title: &&str| RuleHit {
         id: format!("id of {title}").into(),
@@ -55,7 +55,8 @@ fn exception(host: &str, rules: &[&str]) -> Exception {
     }
 }
 
-/// What is left: the rules, and whether it is a threat; `None` where nothing was hidden.
+/// Returns the remaining rules and whether the verdict is still flagged, or `None` if nothing was
+/// suppressed.
 fn left(all: Vec<Exception>, event: &Event, verdict: &Verdict) -> Option<(Vec<String>, bool)> {
     let left = Exceptions::new(all).left(event, (verdict, RULE_THREAT), || THRESHOLD)?;
     let rules = left.verdict.rules.iter().map(|hit| hit.title.to_string()).collect();
@@ -75,7 +76,7 @@ fn a_host_that_is_excepted_for_one_rule_is_reported_for_others() {
             .left(&event, (&both, RULE_THREAT), || THRESHOLD);
     assert_eq!(together.unwrap().by.len(), 2);
     assert_eq!(left(vec![exception("10.0.0.6", &["a"])], &event, &both), None);
-    // The models are a reason of their own.
+    // The models flag an event independently of the rules.
     let voted = verdict(&["a"], 4.0);
     assert_eq!(left(vec![one], &event, &voted), Some((vec![], true)));
     assert_eq!(left(vec![exception("", &["a", MODELS])], &event, &voted), Some((vec![], false)));

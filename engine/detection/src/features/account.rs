@@ -1,9 +1,8 @@
-//! What is remembered of an account: how often it failed, where and when it logs on, and the risk
-//! that its latest logons left.
+//! Per-account state: logon failures, usual hosts, sources and hours, and accumulated risk.
 //!
-//! Risk grows with unusual logons, and halves with [`RISK_HALF_LIFE`]. It counts only what is more
-//! surprising than a coin toss for this very account, so that accounts which roam or never sleep
-//! gather none.
+//! Risk grows with unusual logons and halves every [`RISK_HALF_LIFE`]. Only observations that are
+//! less than 50% likely for this account count, so accounts that roam or are active around the
+//! clock accumulate none.
 
 use super::places::{self, Place};
 use super::sketch::{Distinct, Halves};
@@ -13,39 +12,39 @@ use serde::{Deserialize, Serialize};
 use threat::event::{AuthActivity, Authentication, Outcome};
 use threat::{Event, Timestamp};
 
-/// An account is watched this long before its hours mean anything: nearly a day.
+/// Minimum observation time before an account's hours count: nearly a day.
 const WATCHED_SECONDS: f64 = 20.0 * 3_600.0;
 
-/// Logons after which an account has a past to compare with.
+/// Minimum number of logons for an account to have a baseline.
 const PAST_LOGONS: u32 = 20;
 
-/// Risk halves in a day: an odd night is half forgotten a day later, an odd week is not.
+/// Risk halves in a day, so one unusual night fades quickly but an unusual week accumulates.
 const RISK_HALF_LIFE: f64 = 86_400.0;
 
 /// Rarity of an hour, in bits, up to which it adds no risk. An hour and its neighbours are an
-/// eighth of a day (three bits), so that accounts which never sleep stay well below.
+/// eighth of a day (three bits), so accounts that are always active stay well below this.
 pub const HOUR_BITS: f32 = 4.0;
 
-/// Kilometres an hour that no airliner reaches.
+/// Speed in km/h above which travel is impossible, even by airliner.
 pub const TRAVEL_SPEED: f32 = 1_000.0;
 
-/// What a journey that nobody makes adds: as much as an hour and two hosts that are new.
+/// Risk added by impossible travel: as much as a new hour and two new hosts.
 const TRAVEL_RISK: f32 = 6.0;
 
-/// Nearer than this is one place: what databases of addresses are wrong by.
+/// Locations closer than this are treated as the same, to allow for GeoIP error.
 const SAME_PLACE_KM: f64 = 300.0;
 
-/// A logon to the host of the one before, within so many seconds, is the same visit: sshd and PAM
-/// both log it, and tools open several sessions at once.
+/// Logons to the same host within this many seconds are one visit. Both sshd and PAM log each
+/// logon, and tools open several sessions at once.
 const ONE_VISIT: f64 = 60.0;
 
-/// Visits that the site's habits weigh in an account's own.
+/// Weight of the site-wide novelty rate in an account's own rate, in visits.
 const SITE_PRIOR: f32 = 3.0;
 
-/// The least time that a journey is held against: clocks of two logs differ by as much.
+/// Minimum travel time in seconds, to allow for clock skew between logs.
 const JOURNEY_LEAST: f64 = 60.0;
 
-/// Different things that an account used.
+/// The distinct hosts or sources that an account has used.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Known {
     seen: Distinct<4>,
@@ -53,10 +52,12 @@ struct Known {
 }
 
 impl Known {
-    /// Adds a thing on a visit after `visits` others. Whether it is new, and what that tells, in
-    /// nats over a coin toss: `count` of those visits brought a new one (Witten, Bell 1991), drawn
-    /// to how often visits of the whole site do. Half of what an account with such a past tells on
-    /// average is taken off each time, so that one that meets new things every day gathers little.
+    /// Records `item` after `visits` earlier visits. Returns whether it is new, and the evidence in
+    /// nats beyond ln 2.
+    ///
+    /// The novelty rate is `count / visits` (Witten and Bell 1991), smoothed toward the site-wide
+    /// rate. Half of the expected evidence is subtracted on every visit, so an account that sees
+    /// new items daily accumulates little.
     fn add(&mut self, thing: u64, visits: u32, site: &mut Novelty) -> (bool, f32) {
         let share = (self.count as f32 + SITE_PRIOR * site.share()) / (visits as f32 + SITE_PRIOR);
         let told = (-share.ln() - std::f32::consts::LN_2).max(0.0);
@@ -69,8 +70,8 @@ impl Known {
     }
 }
 
-/// How often accounts of the whole site do what they never did: much while it is first watched, and
-/// little later, so that an account without a past is held against what is usual here.
+/// The site-wide rate at which accounts use new hosts and sources. It starts high and falls with
+/// time, and is the prior for accounts without history.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Novelty {
     new: u32,
@@ -78,8 +79,8 @@ pub struct Novelty {
 }
 
 impl Novelty {
-    /// How much it has seen: of two that began alike, the one that has seen more knows all that
-    /// the other does.
+    /// Returns a value that orders replicas: of two with a common origin, the greater includes the
+    /// other's observations.
     pub const fn seen(&self) -> (u32, u32) {
         (self.visits, self.new)
     }
@@ -89,7 +90,7 @@ impl Novelty {
     }
 }
 
-/// One account's state.
+/// One account's windows and behaviour profile.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub struct Account {
     failures: Halves<u32>,
@@ -108,25 +109,26 @@ pub struct Account {
     place: Option<(Place, Timestamp)>,
 }
 
-/// The hour of the day, UTC.
+/// Returns the hour of the day in UTC.
 pub fn hour_of_day(time: Timestamp) -> usize {
     time.secs().div_euclid(3_600).rem_euclid(24) as usize
 }
 
 impl Account {
-    /// How much it has seen: of two that began alike, the one that has seen more knows all that
-    /// the other does.
+    /// Returns a value that orders replicas: of two with a common origin, the greater includes the
+    /// other's observations.
     pub const fn seen(&self) -> (u32, Timestamp, u32) {
         (self.logons, self.failures.start(), self.failures.now)
     }
 
-    /// Whether these are numbers that events give: what comes from outside may be none.
+    /// Validates state received from another node.
     pub fn sound(&self) -> bool {
         self.risk.is_finite() && self.place.is_none_or(|(place, _)| place.sound())
     }
 
-    /// −log2 of the share of this hour of day, with its neighbours, in the account's logons; 0
-    /// until the account was watched through a whole day, since every hour is new on the first one.
+    /// Returns −log2 of the fraction of the account's logons in this hour and its neighbours.
+    /// Returns 0 until the account has been observed for about a day, because every hour is new on
+    /// the first day.
     fn hour_rarity(&self, time: Timestamp) -> f32 {
         if self.logons < PAST_LOGONS || time.since(self.first) < WATCHED_SECONDS {
             return 0.0;
@@ -137,18 +139,18 @@ impl Account {
         -((seen as f32 + 0.5) / (self.logons as f32 + 4.0)).log2()
     }
 
-    /// The risk at a time: what is left of it.
+    /// Returns the decayed risk at `time`.
     pub(super) fn risk(&self, time: Timestamp) -> f32 {
         let passed = time.since(self.risk_at).max(0.0);
         self.risk * (-passed / RISK_HALF_LIFE).exp2() as f32
     }
 
-    /// Returns when the account's windows began.
+    /// Returns the start of the account's windows.
     pub(super) fn started_at(&self) -> Option<Timestamp> {
         self.failures.started_at()
     }
 
-    /// Counts an event in the account's windows and reports them.
+    /// Counts an event in the account's windows and writes their values to `w`.
     pub(super) fn count(&mut self, event: &Event, auth: &Authentication, w: &mut WindowValues) {
         self.failures.turn(event.time, TEN_MINUTES);
         self.hosts.turn(event.time, HOUR);
@@ -183,7 +185,7 @@ impl Account {
         }
     }
 
-    /// A success: what it tells where it begins a session, and that the account was here.
+    /// Records a successful authentication, and updates the risk if it starts a session.
     fn success(
         &mut self,
         event: &Event,
@@ -205,7 +207,7 @@ impl Account {
         self.by_hour[hour] = self.by_hour[hour].saturating_add(1);
     }
 
-    /// What a logon tells against the account, in nats over a coin toss.
+    /// Returns a logon's evidence against the account, in nats beyond ln 2.
     fn told(&mut self, event: &Event, site: &mut Novelty, window: &mut WindowValues) -> f32 {
         let mut told = 0.0;
         let past = self.logons >= PAST_LOGONS;
@@ -219,7 +221,7 @@ impl Account {
             window.set(W::AuthNewSourceForUser, f32::from(u8::from(new && past)));
             told += tells;
         }
-        // A burst of sessions is one visit: its hour counts once.
+        // Count each hour once, so that a burst of sessions is one visit.
         if event.time.hour() != self.last_hour {
             let hour = window.get(W::AuthHourRarity) - HOUR_BITS;
             told += hour.max(0.0) * std::f32::consts::LN_2;
@@ -230,7 +232,7 @@ impl Account {
         if speed > TRAVEL_SPEED { told + TRAVEL_RISK } else { told }
     }
 
-    /// Counts a visit, unless this logon belongs to the last one.
+    /// Counts a visit, unless this logon continues the previous one.
     fn visit(&mut self, event: &Event, site: &mut Novelty) {
         let host = event.dst.as_ref().map_or(0, |d| d.host.hash64());
         let (last, at) = self.last_visit;
@@ -241,8 +243,8 @@ impl Account {
         }
     }
 
-    /// Kilometres an hour from the place of the last logon to this one's; 0 where the log says no
-    /// places, or the same one.
+    /// Returns the speed in km/h between the previous logon's location and this one. Returns 0 if a
+    /// location is missing or unchanged.
     fn journey(&mut self, event: &Event) -> f32 {
         let Some(here) = places::of(event) else { return 0.0 };
         let before = self.place.replace((here, event.time));
@@ -345,7 +347,7 @@ mod tests {
         let mut account = Account::default();
         let first = observe(&mut account, &at(0.0, 52.5, 13.4));
         assert_eq!(first.get(W::AuthTravelSpeed), 0.0);
-        // Berlin to Tokyo, 8,900 km, in two hours; and back in twelve.
+        // Berlin to Tokyo (8,900 km) in two hours, and back in twelve.
         let speed = observe(&mut account, &at(7_200.0, 35.7, 139.7)).get(W::AuthTravelSpeed);
         assert!((4_000.0..5_000.0).contains(&speed), "{speed}");
         let back = observe(&mut account, &at(50_400.0, 52.5, 13.4));

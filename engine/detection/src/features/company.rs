@@ -1,10 +1,10 @@
-//! What is usual among the hosts inside, whatever their number: who else asks for a domain or
-//! reaches for a host outside, and what a host is to the others.
+//! Population statistics over internal hosts: the prevalence of domains and external hosts, and
+//! each host's role. Thresholds scale with the size of the site.
 //!
-//! Software that all have, content networks and updates are followed by many hosts; a controller or
-//! the end of a tunnel by one or few. A server is known by its clients, a monitoring system by
-//! touching most of the others again and again, a gateway by reaching for more at a time than
-//! people do. All of it is learnt from the traffic and forgotten within a day without it.
+//! Common software, CDNs and update servers are used by many hosts, while a C2 server or tunnel
+//! endpoint is used by few. A server is recognized by its clients, a monitoring system by
+//! repeatedly contacting most hosts, and a gateway by contacting more external hosts than one
+//! person would. All of this is learned from traffic and expires within a day.
 
 use super::sketch::{Distinct, Halves};
 use super::source_state::{HOUR, TEN_MINUTES};
@@ -13,90 +13,93 @@ use serde::{Deserialize, Serialize};
 use threat::event::{Flow, Protocol};
 use threat::{Endpoint, Timestamp};
 
-/// What is usual is what was so within the last half day, at most a whole one.
+/// Window width of the baselines. They cover between half a day and a whole day.
 const HALF_DAY: f64 = 43_200.0;
 
-/// A domain or host outside that fewer hosts inside use is nobody's habit, however small the site.
+/// A domain or external host used by fewer internal hosts has zero prevalence, however small the
+/// site.
 const FEW: f32 = 4.0;
 
-/// So many clients, and this share of all hosts inside, make a server.
+/// Minimum number of clients, and minimum fraction of internal hosts, for a server role.
 const CLIENTS: (f32, f32) = (3.0, 0.04);
 
-/// A monitoring system reaches this share of all hosts inside in ten minutes, at least so many of
-/// them, so many times in a row.
+/// Thresholds for a monitoring system: the fraction and the number of internal hosts reached within
+/// ten minutes, and the number of consecutive such windows.
 const WATCHED: (f32, f32, u16) = (0.4, 8.0, 1);
 
-/// Attempts that fail on this share of all hosts inside within an hour, at least on so many, are a
-/// round of somebody who looks for weaknesses.
+/// Thresholds for a vulnerability sweep: the fraction and the number of internal hosts with failed
+/// attempts within an hour.
 const SWEPT: (f32, f32) = (0.4, 8.0);
 
-/// Rounds on so many days make it a habit.
+/// Number of days with a sweep that make a host a scanner.
 const SWEEPS: u8 = 2;
 
-/// The first day, and the least time between the rounds of two days.
+/// Length of a host's first day. Sweeps must be at least half of this apart to count as separate
+/// days.
 const FIRST_DAY: f64 = 86_400.0;
 
-/// Hosts outside that answered within ten minutes, over which there are several people behind one
-/// address: a busy browser reaches half as many.
+/// A host that gets responses from this many external hosts in ten minutes is a gateway for several
+/// users. A busy browser reaches half as many.
 const CROWD: f32 = 150.0;
 
-/// Accounts that log on to other hosts from one, which is for that: a desk has its owner's.
+/// Number of accounts logging on from one host that makes it an administration host. A workstation
+/// has only its owner's account.
 const ADMINISTRATORS: f32 = 3.0;
 
-/// Bytes of one connection that copy something rather than ask for it.
+/// Number of bytes received that makes a connection a bulk copy.
 const COPY_BYTES: u64 = 1_000_000;
 
-/// Who copies from this share of the hosts inside, at least and at most from so many, keeps copies
-/// of them: people know fewer file servers.
+/// Thresholds for a backup server: the fraction of internal hosts that it copies from, and the
+/// lower and upper clamp on that count. Users access fewer file servers.
 const COPIED: (f32, f32, f32) = (0.2, 5.0, 10.0);
 
-/// A share of attempts that fail on any day, of a host that is not known yet; and the greatest that
-/// becomes usual: one in eight was seen while people browse.
+/// The default failure rate for a host without a baseline, and the maximum learned rate. One in
+/// eight was observed during normal browsing.
 const FAILING: (f32, f32) = (0.02, 0.125);
 
-/// Attempts in ten minutes that tell what share fails, and ten minutes that are looked back on.
+/// Minimum attempts in ten minutes for a failure rate sample, and the number of samples averaged.
 const FAILING_OF: (u32, f32) = (50, 24.0);
 
-/// Hosts that were asked for a domain which are remembered: a site's resolvers, and theirs.
+/// Number of DNS servers remembered per domain: a site's resolvers and their forwarders.
 const ASKED: usize = 4;
 
-/// Starts of programs after which a host has a past to compare with.
+/// Minimum number of process starts for a host to have a baseline.
 const PAST_STARTS: u32 = 100;
 
-/// Attempts after which a host's role is looked at anew.
+/// Number of attempts between re-evaluations of a host's role.
 const ROLE_EVERY: u32 = 4;
 
-/// What a host is to the others. The numbers are those of the window field `src.role`.
+/// A host's inferred role. The discriminants are the values of the window field `src.role`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 #[repr(u8)]
 pub enum Role {
-    /// Nothing is known of it but what a client does.
+    /// A host with no other known role.
     #[default]
     Client = 0,
-    /// Others have it look names up.
+    /// Resolves names for other hosts.
     Resolver = 1,
-    /// Others log on through it.
+    /// Authenticates other hosts.
     Directory = 2,
-    /// Others reach the web through it.
+    /// Proxies web traffic for other hosts.
     Proxy = 3,
-    /// Others hand their mail to it.
+    /// Relays mail for other hosts.
     Mail = 4,
-    /// Many people stand behind its address.
+    /// Carries traffic for many users behind one address.
     Gateway = 5,
-    /// It touches most others again and again.
+    /// Repeatedly contacts most hosts.
     Monitoring = 6,
-    /// It copies from many others.
+    /// Copies data from many hosts.
     Backup = 7,
-    /// Many others use it for something else.
+    /// Provides another service to many hosts.
     Server = 8,
-    /// Several people log on to other hosts from it.
+    /// A jump host from which several users log on to other hosts.
     Administration = 9,
-    /// It tries all others for weaknesses, day after day, and did so from its first day on.
+    /// Sweeps most hosts daily, and has done so since its first day.
     Scanner = 10,
 }
 
 impl Role {
-    /// All, by number.
+    /// All roles, indexed by discriminant.
     const ALL: [Self; 11] = [
         Self::Client,
         Self::Resolver,
@@ -111,12 +114,12 @@ impl Role {
         Self::Scanner,
     ];
 
-    /// The role of a value of `src.role`.
+    /// Converts a `src.role` value to a role.
     pub fn of(value: f32) -> Self {
         Self::ALL.get(value as usize).copied().unwrap_or_default()
     }
 
-    /// Its name, where there is something to say.
+    /// Returns the role's display name, or `None` for a plain client.
     pub const fn name(self) -> Option<&'static str> {
         Some(match self {
             Self::Client => return None,
@@ -134,7 +137,7 @@ impl Role {
     }
 }
 
-/// Services whose clients are counted, in the order of [`Standing::clients`].
+/// The services whose clients are counted, in the order of [`HostProfile::clients`].
 const SERVICES: [(&[u16], Role); 4] = [
     (&[88, 389, 636], Role::Directory),
     (&[53], Role::Resolver),
@@ -142,7 +145,7 @@ const SERVICES: [(&[u16], Role); 4] = [
     (&[25, 465, 587], Role::Mail),
 ];
 
-/// The hosts inside, as far as they started something.
+/// The set of internal hosts that have initiated traffic.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(super) struct Site {
     hosts: Halves<Distinct<16>>,
@@ -166,11 +169,12 @@ impl Site {
     }
 }
 
-/// The hosts inside that ask for names of one domain, or reach for one host outside.
+/// The internal hosts that query one domain or contact one external host.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(super) struct Following {
     hosts: Halves<Distinct<2>>,
-    /// The hosts that were asked for it last: what they ask for is not their own wish.
+    /// The DNS servers that most recently received a query for the domain. Their own queries for it
+    /// are only forwarded.
     asked: [u64; ASKED],
     asked_at: Timestamp,
 }
@@ -184,7 +188,7 @@ impl Following {
         self.hosts.now.add(host);
     }
 
-    /// Notes that a host was asked for it.
+    /// Records that `server` received a query for the domain.
     pub(super) fn ask(&mut self, server: u64, time: Timestamp) {
         if !self.asked.contains(&server) {
             self.asked.rotate_right(1);
@@ -193,23 +197,24 @@ impl Following {
         self.asked_at = self.asked_at.max(time);
     }
 
-    /// Whether a host asks for it because another asked that host.
+    /// Returns `true` if `host` is forwarding a query that it recently received.
     pub(super) fn relays(&self, host: u64, time: Timestamp) -> bool {
         self.asked.contains(&host) && time.since(self.asked_at) < TEN_MINUTES
     }
 
-    /// The share of a site's hosts that do; none where they are [`FEW`].
+    /// Returns the prevalence among the site's hosts, or 0 if fewer than [`MIN_PREVALENT_HOSTS`]
+    /// use it.
     pub(super) fn share(&self, site: &Site) -> f32 {
         self.share_of(site.size())
     }
 
-    /// The share of so many hosts.
+    /// Returns the prevalence among `all` hosts.
     pub(super) fn share_of(&self, all: f32) -> f32 {
         let hosts = self.hosts.estimate().round();
         if hosts < FEW { 0.0 } else { (hosts / all.max(1.0)).min(1.0) }
     }
 
-    /// About how many hosts do.
+    /// Returns the estimated number of hosts.
     pub(super) fn followers(&self) -> f32 {
         self.hosts.estimate()
     }
@@ -220,20 +225,20 @@ impl Following {
     }
 }
 
-/// Rounds in which one host tries most others in vain.
+/// Tracks sweeps, in which one host fails to connect to most others.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 struct Sweeps {
-    /// Hosts inside at which its attempts failed, by the hour.
+    /// Internal hosts to which connections failed, per hour.
     refused: Halves<Distinct<4>>,
     since: Timestamp,
-    /// Days with a round, and when the latest began.
+    /// Number of days with a sweep, and the time of the latest sweep activity.
     days: u8,
     latest: Timestamp,
 }
 
 impl Sweeps {
-    /// An attempt failed. Only who has a round on the first day can make it a habit: whoever begins
-    /// later was something else before.
+    /// Records a failed attempt. Only a host that sweeps on its first day can become a scanner. One
+    /// that starts later has changed its behaviour.
     fn refused(&mut self, host: u64, time: Timestamp, site: f32) {
         self.refused.turn(time, HOUR);
         self.refused.now.add(host);
@@ -245,40 +250,40 @@ impl Sweeps {
         if first && time.since(self.since) < FIRST_DAY || !first && again {
             self.days = self.days.saturating_add(1);
         }
-        // One that never pauses has no rounds.
+        // A host that never pauses never starts a second sweep.
         self.latest = time;
     }
 }
 
-/// What one host inside is to the others.
+/// The traffic profile of one internal host, from which its role is inferred.
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(super) struct Standing {
-    /// Hosts that use it, by service.
+    /// Clients per service.
     clients: [Halves<Distinct<1>>; SERVICES.len()],
-    /// Hosts inside that use it for anything.
+    /// Internal clients of any service.
     served: Halves<Distinct<2>>,
-    /// Hosts inside that it copies from.
+    /// Internal hosts that it copies from.
     copied: Halves<Distinct<1>>,
-    /// Hosts inside that it reached by ten minutes, and outside.
+    /// Internal and external hosts reached, per ten minutes.
     reached: Halves<Distinct<4>>,
     outside: Halves<Distinct<4>>,
-    /// Successful logons from it by ten minutes, and whose.
+    /// Successful logons from this host per ten minutes, and the accounts used.
     logons: Halves<u32>,
     accounts: Halves<Distinct<1>>,
-    /// Ten minutes in a row in which it reached most hosts inside.
+    /// Consecutive ten-minute windows in which it reached most internal hosts.
     rounds: u16,
-    /// Ten minutes in which it reached more hosts outside than people do.
+    /// Ten-minute windows in which it reached more external hosts than one user would.
     crowded: u16,
-    /// Attempts by ten minutes, and those that failed.
+    /// Attempts and failed attempts, per ten minutes.
     attempts: Halves<u32>,
     failed: Halves<u32>,
-    /// The share that usually fails, after so many ten minutes.
+    /// The baseline failure rate, and the number of windows that it is based on.
     failing: f32,
     known: u8,
     sweeps: Sweeps,
-    /// What it was taken for last, by number.
+    /// Discriminant of the last inferred role.
     role: u8,
-    /// Programs that it started, and how often it started any.
+    /// The programs started, and the total number of starts.
     programs: Halves<Distinct<4>>,
     starts: u32,
 }
@@ -291,7 +296,7 @@ impl Standing {
         skew: PROFILE_SKEW,
     };
 
-    /// A host used it.
+    /// Records that `client` used this host.
     pub(super) fn serve(&mut self, client: u64, inside: bool, to: &Endpoint, time: Timestamp) {
         let service =
             SERVICES.iter().position(|(ports, _)| to.port.is_some_and(|p| ports.contains(&p)));
@@ -306,7 +311,8 @@ impl Standing {
         }
     }
 
-    /// It started a program; whether it had a past, and did not start that one in it.
+    /// Records a process start. Returns `true` if the host has a baseline and the program is not in
+    /// it.
     pub(super) fn start(&mut self, program: u64, time: Timestamp) -> bool {
         self.programs.turn(time, HALF_DAY);
         let known = self.programs.before.has(program);
@@ -315,7 +321,7 @@ impl Standing {
         new
     }
 
-    /// Somebody logged on from it, to a host inside.
+    /// Records a logon from this host to an internal host.
     pub(super) fn log_on(
         &mut self,
         account: Option<u64>,
@@ -338,17 +344,17 @@ impl Standing {
         }
     }
 
-    /// The share of logons from it that succeeded lately, beside so many that failed.
+    /// Returns the recent logon success ratio, given the number of `failed` logons.
     pub(super) fn succeeding(&self, failed: f32) -> f32 {
         self.logons.total() / (self.logons.total() + failed).max(1.0)
     }
 
-    /// Whether these are numbers that events give: what comes from outside may be none.
+    /// Validates state received from another node.
     pub(super) const fn sound(&self) -> bool {
         self.failing.is_finite()
     }
 
-    /// It reached for a host.
+    /// Records an outbound connection attempt.
     pub(super) fn reach(
         &mut self,
         host: u64,
@@ -359,7 +365,7 @@ impl Standing {
     ) {
         self.learn_failing(time);
         self.attempts.now = self.attempts.now.saturating_add(1);
-        // Nobody answers a datagram that looks for somebody.
+        // Unanswered discovery datagrams are normal, so only TCP counts as a failure.
         let failed = flow.state.failed() && flow.protocol == Protocol::Tcp;
         self.failed.now = self.failed.now.saturating_add(u32::from(failed));
         if self.sweeps.since == Timestamp::default() {
@@ -387,7 +393,7 @@ impl Standing {
         }
     }
 
-    /// Closes ten minutes, and tells by them whether it watches the others, or is several people.
+    /// Rotates the ten-minute windows and updates the monitoring and gateway counters.
     fn turn(&mut self, time: Timestamp, site: &Site) {
         let (reached, outside, began) = (self.reached.now, self.outside.now, self.reached.start());
         self.reached.turn(time, TEN_MINUTES);
@@ -402,7 +408,7 @@ impl Standing {
         self.crowded = if crowd { self.crowded.saturating_add(1) } else { self.crowded / 2 };
     }
 
-    /// What it is, by what it does most surely.
+    /// Infers the role, checking the strongest signals first.
     fn looks_like(&self, site: f32) -> Role {
         let many = CLIENTS.0.max(CLIENTS.1 * site);
         let copied = (COPIED.0 * site).clamp(COPIED.1, COPIED.2);
@@ -422,19 +428,20 @@ impl Standing {
         }
     }
 
-    /// What it is to the others.
+    /// Returns the last inferred role.
     pub(super) fn role(&self) -> Role {
         Role::of(f32::from(self.role))
     }
 
-    /// Whether no more fails than in so much of its traffic on any day.
+    /// Returns `true` if the recent failures are within the baseline for this volume of traffic.
     pub(super) fn fails_as_usual(&self) -> bool {
         let share = if self.known == 0 { FAILING.0 } else { self.failing.max(FAILING.0) };
         let expected = share * self.attempts.total();
         self.failed.total() <= expected + 3.0 * expected.sqrt()
     }
 
-    /// Closes ten minutes, and learns what share fails; hardly from those in which much more did.
+    /// Rotates the ten-minute windows and updates the baseline failure rate. Windows far above the
+    /// baseline get little weight.
     fn learn_failing(&mut self, time: Timestamp) {
         let (attempts, failed, began) = (self.attempts.now, self.failed.now, self.attempts.start());
         let usual = self.fails_as_usual();
@@ -482,7 +489,7 @@ mod tests {
         Timestamp::from_secs_f64(1_700_000_000.0 + secs).unwrap()
     }
 
-    /// A site of so many hosts.
+    /// Builds a site with `hosts` hosts.
     fn site(hosts: u64) -> Site {
         let mut site = Site::default();
         (0..hosts).for_each(|host| site.add(host, at(0.0)));

@@ -1,45 +1,48 @@
-//! What has become a habit of an account: hosts, sources, hours and the like that it came back to
-//! day after day while nothing spoke against it.
+//! Account habits: hosts, sources, hours and other values that an account has used on several days
+//! while its risk was low.
 //!
-//! Days count and logons do not, so that nobody makes a habit by doing something often. The answer
-//! travels in the row, so that a score stays a function of the row and the bundle.
+//! Days are counted instead of logons, so repetition alone cannot create a habit. The result is
+//! stored in the row, so a score remains a function of the row and the bundle.
 
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 use threat::entropy::mix64;
 
-/// Days on which a value has to come back after its first: at least 60 hours, a weekend.
+/// Number of days on which a value must recur after its first use. That takes at least 60 hours,
+/// the length of a weekend.
 pub const HABIT_DAYS: u8 = 3;
 
-/// Hours from which it is another day: people do not begin on the minute.
+/// Number of hours after which a use counts as another day. People do not start work at the same
+/// minute.
 const DAY_HOURS: i32 = 20;
 
-/// Hours after which what was not used is no habit any more: longer than a holiday.
+/// Number of hours after which an unused habit expires. It is longer than a holiday.
 const KEPT_HOURS: i32 = 30 * 24;
 
-/// Values of an account: all hours and weekdays, and twice as many others, in about a kilobyte.
+/// Maximum number of values per account: all hours and weekdays, and twice as many others, in about
+/// 1 KB.
 const VALUES: usize = 96;
 
 #[derive(Clone, Copy, Serialize, Deserialize)]
 struct Value {
     key: u32,
-    /// The hour since the epoch in which it counted last.
+    /// Hour since the epoch at which the value was last counted.
     hour: i32,
-    /// Days on which it came back.
+    /// Number of days on which the value recurred.
     days: u8,
 }
 
-/// One account's habits, and what may become one.
+/// One account's habits and candidate habits.
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(super) struct Habits {
     values: Vec<Value>,
-    /// Events learnt from: of two states the one with more stays.
+    /// Number of events learned from. On merge, the replica with more wins.
     pub(super) seen: u32,
 }
 
 impl Habits {
-    /// Which of an event's values are habits, a bit for each place; 0 is no value. The event
-    /// counts towards them if it `teaches`.
+    /// Returns a bit mask of the `values` that are habits. A value of 0 means absent. If `trains`
+    /// is set, the event also counts toward them.
     pub(super) fn observe(&mut self, values: &[u64], time: Timestamp, teaches: bool) -> u8 {
         let hour = time.hour() as i32;
         let kept = |v: &Value| hour.saturating_sub(v.hour) < KEPT_HOURS;
@@ -72,7 +75,7 @@ impl Habits {
         }
     }
 
-    /// Whether events can have given this.
+    /// Validates state received from another node.
     pub(super) fn sound(&self) -> bool {
         self.values.len() <= VALUES && self.values.iter().all(|v| v.days <= HABIT_DAYS)
     }

@@ -1,8 +1,8 @@
-//! Features: what a batch of events looks like to the detectors and rules.
+//! Feature extraction: turns a batch of events into inputs for detectors and rules.
 //!
-//! [`Surroundings`] is kept once per node and sees every event first; a [`Featurizer`] is kept per
-//! shard and owns its entities' state, which no restart of a detector touches. Windows run on event
-//! time. A batch gives the same numbers however the stream was cut into batches.
+//! Each node has one [`CrossShardState`], which sees every event first. Each shard has a
+//! [`Featurizer`], which owns the state of its entities and survives detector restarts. Windows use
+//! event time. The features do not depend on how the stream is split into batches.
 
 pub mod account;
 pub mod company;

@@ -1,4 +1,4 @@
-//! What a log says is described the same whatever the order in which its writer put the records.
+//! Tests that features do not depend on the order in which a log's records were written.
 
 use super::{Featurizer, Limits, Surroundings};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
@@ -30,7 +30,7 @@ fn flow(seconds: f64, bytes: u64) -> Body {
     Body::Flow(flow)
 }
 
-/// Connections of up to three hours, and logons, of a few hosts.
+/// Generates logons and connections of up to three hours from a few hosts.
 fn log(rng: &mut Rng, n: usize) -> Vec<Event> {
     let mut at = 0.0;
     let mut next = || {
@@ -47,7 +47,7 @@ fn log(rng: &mut Rng, n: usize) -> Vec<Event> {
     (0..n).map(|_| next()).collect()
 }
 
-/// What is told of each event in the order in which they are judged.
+/// Returns each event's features, in processing order.
 fn described(batches: impl IntoIterator<Item = EventBatch>) -> Vec<(Timestamp, WindowValues, u32)> {
     let mut around = Surroundings::default();
     let mut featurizer = Featurizer::new(Limits { hot: 100, compact: 100 });
@@ -90,7 +90,7 @@ proptest! {
     }
 }
 
-/// What is known of the host 10.0.0.1 at its last connection in a log that is judged as it comes.
+/// Processes `log` unsorted and returns the window values of the last connection from 10.0.0.1.
 fn last(log: &[Event]) -> WindowValues {
     let own = Host::parse("10.0.0.1");
     let ours = |event: &&Event| event.src.as_ref().is_some_and(|side| side.host == own);
@@ -111,7 +111,7 @@ fn connections_of_any_length_count_in_a_log_by_start_and_in_one_by_end() {
         (W::PairCount, 59.0),
         (W::PairInterval, 120.0),
         (W::PairIntervalCv, 0.0),
-        // It began in the third hour, with the fifth that did.
+        // The connection is the fifth to start in the third hour.
         (W::SrcBytesOut1h, 5e6),
         (W::SrcBytesOutBaseline, 27e6),
     ] {

@@ -1,10 +1,10 @@
-//! Bytes with their zeros taken out: state is mostly windows in which little happened.
+//! Zero-byte compression for entity state, which mostly consists of nearly empty windows.
 //!
-//! Eight bytes become a mask of those that are not zero, and these. A mask of 0 is followed by how
-//! many more such words come (the packing of Cap'n Proto, without its runs of dense words). The
-//! end is filled up with zeros.
+//! Each 8-byte word becomes a mask of its nonzero bytes, followed by those bytes. A zero mask is
+//! followed by the number of further zero words. This is Cap'n Proto packing without its runs of
+//! dense words. The last word is zero-padded.
 
-/// Bytes that are packed together.
+/// Word size in bytes.
 const WORD: usize = 8;
 
 /// Appends the packed bytes to `out`.
@@ -24,8 +24,8 @@ pub fn pack(bytes: &[u8], out: &mut Vec<u8>) {
     }
 }
 
-/// The bytes that were packed, with up to seven zeros behind them; `None` when they are over
-/// `limit`, or end too early.
+/// Unpacks `packed`, with up to seven trailing zeros. Returns `None` if the input is truncated or
+/// the output exceeds `limit`.
 pub fn unpack(packed: &[u8], limit: usize) -> Option<Vec<u8>> {
     let mut out = Vec::new();
     let mut rest = packed;

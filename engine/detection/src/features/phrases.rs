@@ -1,17 +1,17 @@
-//! Event tokens in words: what an entity did, once or several times.
+//! Renders event tokens as English phrases.
 
 use super::tokens::{parts, values};
 use crate::block::Token;
 use crate::schema::Schema;
 use text::{list, number};
 
-/// Stands for a token's last part where events differ in it.
+/// Placeholder for a token's last component when the grouped events differ in it.
 const DIFFERENT: Token = Token::MAX;
 
-/// Groups of earlier events that are named; more would bury the first.
+/// Maximum number of groups named in a history. More would obscure the first.
 const GROUPS: usize = 3;
 
-/// For one event, and for several.
+/// Singular and plural forms.
 type Forms = [&'static str; 2];
 
 const PROTOCOLS: [Forms; 4] = [
@@ -98,17 +98,18 @@ const ACTIVITIES: [Forms; 3] =
 const CREDENTIALS: [&str; 4] =
     ["", " with a password", " with a public key", " with other credentials"];
 
-/// So many events of a token: "a failed logon with a password", "3 failed logons with a password".
+/// Describes `count` events with the same token, such as "a failed logon with a password" or "3
+/// failed logons with a password".
 pub fn events(schema: &Schema, token: Token, count: usize) -> String {
     counted(schema, &letters(schema, token), count)
 }
 
-/// What came before, in groups of the same: "8 refused or aborted TCP connections to registered
-/// ports and a DNS query for A". Where that makes many groups, events that differ in the token's
-/// last part alone are counted together.
+/// Describes a history by grouping equal tokens: "8 refused or aborted TCP connections to
+/// registered ports and a DNS query for A". If there are too many groups, those that differ only in
+/// the last component are merged.
 pub fn past(schema: &Schema, history: &[Token]) -> String {
     let mut groups: Vec<(Vec<Token>, usize)> = Vec::new();
-    // The latest first, so that it leads its equals.
+    // Iterate newest first, so that the most recent group wins ties.
     for letters in history.iter().rev().map(|&token| letters(schema, token)) {
         match groups.iter_mut().find(|g| g.0 == letters) {
             Some(group) => group.1 += 1,
@@ -128,7 +129,7 @@ pub fn past(schema: &Schema, history: &[Token]) -> String {
     list(&words)
 }
 
-/// Groups that differ in their last part alone, as one.
+/// Merges groups that differ only in their last component.
 fn merged(groups: Vec<(Vec<Token>, usize)>) -> Vec<(Vec<Token>, usize)> {
     let mut merged: Vec<(Vec<Token>, usize)> = Vec::new();
     for (letters, count) in groups {
@@ -144,7 +145,7 @@ fn merged(groups: Vec<(Vec<Token>, usize)>) -> Vec<(Vec<Token>, usize)> {
     merged
 }
 
-/// A token's parts; the token itself where its parts are not known.
+/// Returns a token's components, or the token itself if they are unknown.
 fn letters(schema: &Schema, token: Token) -> Vec<Token> {
     let parts = parts(schema);
     if parts.is_empty() { vec![token] } else { values(parts, token) }
@@ -198,7 +199,7 @@ fn flow(form: usize, protocol: Token, state: Token, port: Token) -> String {
         _ => ("", " in an unknown state"),
     };
     let port = match (protocol, port) {
-        // Its port is a code, which is nearly always 0.
+        // The ICMP "port" is a code, which is nearly always 0.
         (ICMP, 0 | DIFFERENT) => "",
         (ICMP, _) => " with a code",
         _ => ports(&PORTS, port, form),
@@ -210,7 +211,7 @@ fn ports(table: &[Forms], port: Token, form: usize) -> &'static str {
     if port == DIFFERENT { " to different ports" } else { forms(table, port, form) }
 }
 
-/// Nothing for a part in which events differ.
+/// Looks up a component's phrase. Returns an empty string if the events differ in it.
 fn word(table: &[&'static str], part: Token) -> &'static str {
     table.get(usize::from(part)).copied().unwrap_or_default()
 }
@@ -219,7 +220,7 @@ fn forms(table: &[Forms], part: Token, form: usize) -> &'static str {
     table.get(usize::from(part)).map_or("", |forms| forms[form])
 }
 
-/// By sound: "an HTTP request", "a UDP exchange".
+/// Chooses the article by pronunciation: "an HTTP request", "a UDP exchange".
 fn article(words: &str) -> &'static str {
     let vowel = words.starts_with(['a', 'e', 'i', 'o', 'u', 'I']) || words.starts_with("HTTP");
     if vowel { "an" } else { "a" }
@@ -243,7 +244,7 @@ mod tests {
                     let known = !words.contains("of kind") && !words.contains("  ");
                     assert!(known, "{}: {words}", schema.name);
                     let other = seen.insert(words.clone(), token);
-                    // A code of ICMP is no port: which one it is tells nothing.
+                    // ICMP codes are not ports, so their tokens may share a phrase.
                     assert!(
                         other.is_none() || words.contains("ICMP"),
                         "{other:?} {token}: {words}"

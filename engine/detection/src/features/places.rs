@@ -1,31 +1,31 @@
-//! Where on earth a logon came from, if its record says so. Nothing is looked up: without a field
-//! of the sensor there is no place.
+//! Reads a logon's geographic location from its record. There is no GeoIP lookup, so the location
+//! is known only if the sensor logs it.
 
 use serde::{Deserialize, Serialize};
 use threat::Event;
 use threat::event::Value;
 
-/// Fields of latitude and longitude: of Zeek, OCSF, and the Elastic Common Schema.
+/// Latitude and longitude field names in Zeek, OCSF and the Elastic Common Schema.
 const COORDINATES: [(&str, &str); 3] = [
     ("remote_location.latitude", "remote_location.longitude"),
     ("src_endpoint.location.lat", "src_endpoint.location.long"),
     ("source.geo.location.lat", "source.geo.location.lon"),
 ];
 
-/// OCSF's older pair, longitude first.
+/// The older OCSF coordinate pair, longitude first.
 const PAIR: &str = "src_endpoint.location.coordinates";
 
-/// Fields of the country.
+/// Country field names.
 const COUNTRY: [&str; 3] = [
     "remote_location.country_code",
     "src_endpoint.location.country",
     "source.geo.country_iso_code",
 ];
 
-/// The earth's mean radius.
+/// Mean radius of the Earth.
 const EARTH_KM: f64 = 6_371.0;
 
-/// A point on the earth, in degrees.
+/// A geographic point, in degrees.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Place {
     latitude: f64,
@@ -33,18 +33,18 @@ pub struct Place {
 }
 
 impl Place {
-    /// A point, if these are degrees.
+    /// Creates a point. Returns `None` if a coordinate is out of range.
     pub fn new(latitude: f64, longitude: f64) -> Option<Self> {
         let valid = latitude.abs() <= 90.0 && longitude.abs() <= 180.0;
         valid.then_some(Self { latitude, longitude })
     }
 
-    /// Whether it is a point: what comes from outside may be none.
+    /// Validates a point received from another node.
     pub fn sound(&self) -> bool {
         Self::new(self.latitude, self.longitude).is_some()
     }
 
-    /// Kilometres along the surface (haversine).
+    /// Returns the great-circle distance in kilometres (haversine formula).
     pub fn distance(&self, other: &Self) -> f64 {
         let half = |a: f64, b: f64| ((a - b).to_radians() / 2.0).sin().powi(2);
         let parallel = self.latitude.to_radians().cos() * other.latitude.to_radians().cos();
@@ -63,7 +63,7 @@ fn number(value: &Value) -> Option<f64> {
     }
 }
 
-/// The place that an event's record names.
+/// Returns the location in an event's record, if any.
 pub fn of(event: &Event) -> Option<Place> {
     let field = |name| event.extra(name).and_then(number);
     for (latitude, longitude) in COORDINATES {
@@ -80,7 +80,7 @@ pub fn of(event: &Event) -> Option<Place> {
     }
 }
 
-/// The country that an event's record names.
+/// Returns the country in an event's record, if any.
 pub fn country(event: &Event) -> Option<&str> {
     COUNTRY.into_iter().find_map(|name| event.extra(name)).and_then(Value::as_str)
 }

@@ -1,8 +1,8 @@
-//! The feature row of a started process: what is odd about a command line, and which programs,
-//! parents, folders and accounts rarely meet.
+//! Features of a process start: command line statistics, and the combination of program, parent,
+//! directory and account.
 //!
-//! Names of programs are held without their case, and folders without what differs from host to
-//! host and from account to account, so that one program is the same everywhere.
+//! Program names are lowercased, and host- or account-specific directory components are masked, so
+//! a program looks the same everywhere.
 
 use super::rows::{Row, entropy};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
@@ -10,8 +10,8 @@ use threat::Event;
 use threat::entity::hash_bytes;
 use threat::event::{Process, file_name};
 
-/// Bytes of a command line that are looked at: what follows is as the beginning, and an attacker
-/// chooses its length.
+/// Maximum number of command line bytes inspected. The prefix is representative, and an attacker
+/// controls the length.
 const COMMAND_BYTES: usize = 4_096;
 
 pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut Row) {
@@ -35,14 +35,13 @@ pub(super) fn fill(event: &Event, window: &WindowValues, row: &mut Row) {
     row.kind(Some(process.integrity));
 }
 
-/// Which program it is, as a number: the twentieth start of one is no news, the first of another
-/// is.
+/// Returns a hash that identifies the program, so that repeats are counted per program.
 pub(super) fn program(process: &Process<'_>) -> u64 {
     hash_bytes(file_name(process.program).to_ascii_lowercase().as_bytes())
 }
 
-/// The folder of a program: of an account's own folder without the account's name, and without
-/// numbers and generated names below it.
+/// Returns a program's directory, with the home directory's user name and any numeric or generated
+/// components masked.
 fn folder(path: &str) -> String {
     let lower = path.to_ascii_lowercase().replace('\\', "/");
     let folder = lower.rsplit_once('/').map_or("", |(folder, _)| folder);
@@ -56,7 +55,7 @@ fn folder(path: &str) -> String {
     parts.iter().map(|part| if generated(part) { "*" } else { part }).collect::<Vec<_>>().join("/")
 }
 
-/// What an account is for, so that one of many people is like the others.
+/// Classifies an account, so that all human users share one category.
 fn kind_of_account(user: &str) -> &'static str {
     let name = user.rsplit('\\').next().unwrap_or(user);
     match name.to_ascii_lowercase().as_str() {

@@ -1,5 +1,5 @@
-//! The feature schema of every class of events. Changing a column's meaning or order raises the
-//! version.
+//! The feature schema of each event class. Changing a column's meaning or position requires a
+//! version bump.
 
 use crate::schema::{
     ACCOUNT, Category, Group, Group::*, HABITS, HOUR, Numeric, RISK, Schema, WEEKDAY,
@@ -8,13 +8,13 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::EventClass;
 
-/// Raised when any built-in schema changes.
+/// Bump this whenever a built-in schema changes.
 pub const VERSION: u32 = 3;
 
 type NumericLine = (&'static str, Group, &'static str, bool);
 type CategoryLine = (&'static str, Group);
 
-/// The ten core dimensions of a flow are the first ten: eight volumes and two mean packet sizes.
+/// The first ten columns are a flow's core dimensions: eight volumes and two mean packet sizes.
 const FLOW: &[NumericLine] = &[
     ("duration", Core, "seconds", true),
     ("orig_bytes", Core, "bytes", true),
@@ -152,7 +152,7 @@ fn lines(class: EventClass) -> (&'static [NumericLine], &'static [CategoryLine],
     }
 }
 
-/// The schema of a class.
+/// Returns the schema of `class`.
 pub fn of(class: EventClass) -> Schema {
     let (numeric, categories, tokens) = lines(class);
     Schema {
@@ -175,7 +175,7 @@ pub fn of(class: EventClass) -> Schema {
     }
 }
 
-/// All built-in schemas, shared.
+/// Returns all built-in schemas.
 pub fn all() -> BTreeMap<EventClass, Arc<Schema>> {
     EventClass::ALL.into_iter().map(|class| (class, Arc::new(of(class)))).collect()
 }

@@ -1,7 +1,7 @@
-//! What is remembered of a source: the entity that starts flows, asks names and logs on.
+//! State of a source, the entity that initiates flows, DNS queries and logons.
 //!
-//! Hot sources have full windows; one that had to make room keeps its compact part, so that its
-//! baselines and age outlive a flood of strangers.
+//! Hot sources have full windows. An evicted source keeps its compact state, so its baselines and
+//! age survive a flood of new sources.
 
 use super::sketch::{Distinct, Halves};
 use crate::block::History;
@@ -15,14 +15,15 @@ pub const TEN_MINUTES: f64 = 600.0;
 /// One minute, in seconds.
 pub const MINUTE: f64 = 60.0;
 
-/// Hours that a baseline remembers: a working week's days, so that one odd hour does not become
-/// usual.
+/// Number of hours in a baseline: one working week, so that a single unusual hour does not become
+/// normal.
 const BASELINE_HOURS: f32 = 40.0;
 
-/// Hours by which the current hour may be ahead of an event: longer than connections last.
+/// Maximum number of hours by which the current hour may be ahead of an event. It exceeds any
+/// connection's duration.
 const MAX_HOURS_AHEAD: i64 = 7 * 24;
 
-/// Sums by the hour: this hour's, and the mean of the hours before.
+/// The current hour's sum and the mean of earlier hours.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Hourly {
     hour: i64,
@@ -32,7 +33,8 @@ pub struct Hourly {
 }
 
 impl Hourly {
-    /// Adds to this hour. A later hour closes the one before into the baseline.
+    /// Adds `amount` to the current hour. A later hour first folds the current one into the
+    /// baseline.
     pub fn add(&mut self, hour: i64, amount: f32) {
         // An hour that far ahead came from a wrong date and would never close.
         if (self.hours == 0.0 && self.sum == 0.0)
@@ -53,33 +55,30 @@ impl Hourly {
         self.mean += (self.sum - self.mean) / self.hours;
     }
 
-    /// Whether these are numbers that amounts give: what comes from outside may be none.
+    /// Validates state received from another node.
     pub const fn sound(&self) -> bool {
         self.sum.is_finite() && self.mean.is_finite() && self.hours.is_finite()
     }
 
-    /// This hour so far.
+    /// Returns the current hour's sum.
     pub const fn current(&self) -> f32 {
         self.sum
     }
 
-    /// The mean of the hours before; 0 when there was none.
+    /// Returns the mean of earlier hours, or 0 if there are none.
     pub const fn baseline(&self) -> f32 {
         self.mean
     }
 }
 
-/// Classes of events that have tokens: flows, DNS, HTTP, TLS, authentications.
+/// Number of event classes that have tokens: flow, DNS, HTTP, TLS and authentication.
 pub const TOKEN_CLASSES: usize = 5;
 
-/// What is kept of every entity: under the budget of 256 bytes.
+/// The state retained for every entity, within a budget of 256 bytes.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Compact {
-    /// First event.
     pub first_seen: Timestamp,
-    /// Newest event.
     pub last_seen: Timestamp,
-    /// Events so far.
     pub events: u32,
     /// Bytes sent to external hosts.
     pub bytes_out: Hourly,
@@ -87,67 +86,67 @@ pub struct Compact {
     pub admin_hosts: Hourly,
 }
 
-/// What is kept of a hot source.
+/// The full state of a hot source.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Source {
-    /// The part that outlives its windows.
+    /// The part that survives eviction.
     pub compact: Compact,
-    /// Tokens of its events, one alphabet for each class that has tokens.
+    /// One token history per event class that has tokens.
     pub histories: [History; TOKEN_CLASSES],
-    /// Flows by the minute.
+    /// Flows per minute.
     pub flows: Halves<u32>,
-    /// Failed flows by the minute.
+    /// Failed flows per minute.
     pub failed: Halves<u32>,
-    /// Destination hosts by the minute.
+    /// Distinct destination hosts per minute.
     pub hosts: Halves<Distinct<4>>,
-    /// Destination hosts and ports by the minute.
+    /// Distinct destination host and port pairs per minute.
     pub ports: Halves<Distinct<8>>,
-    /// Destination hosts by ten minutes.
+    /// Distinct destination hosts per ten minutes.
     pub hosts_long: Halves<Distinct<4>>,
-    /// Failed flows by ten minutes.
+    /// Failed flows per ten minutes.
     pub failed_long: Halves<u32>,
-    /// Internal hosts reached on administration ports, by the hour.
+    /// Distinct internal hosts reached on administration ports, per hour.
     pub admin: Halves<Distinct<2>>,
-    /// DNS queries by ten minutes.
+    /// DNS queries per ten minutes.
     pub queries: Halves<u32>,
-    /// Of these, names that do not exist.
+    /// NXDOMAIN responses per ten minutes.
     pub nxdomain: Halves<u32>,
-    /// Registered domains that do not exist.
+    /// Distinct registered domains with an NXDOMAIN response, per ten minutes.
     pub domains_nx: Halves<Distinct<4>>,
 }
 
-/// What is kept of a source with one destination and port.
+/// The state of a source's traffic to one destination and port.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
 pub struct Pair {
-    /// First event.
+    /// Time of the first event.
     pub first: Timestamp,
-    /// Newest event.
+    /// Time of the newest event.
     pub last: Timestamp,
-    /// Events.
     pub count: u32,
     /// Seconds between events.
     pub gaps: super::sketch::Moments,
-    /// About the median of those seconds.
+    /// Approximate median of the gaps.
     median_gap: f32,
-    /// Share of the latest gaps near the median: what jitter and bursts of tasks leave of a beacon.
+    /// Fraction of recent gaps near the median. It detects beacons despite jitter and bursts of
+    /// tasking.
     pub regularity: f32,
-    /// Bytes of events.
+    /// Bytes per event.
     pub bytes: super::sketch::Moments,
 }
 
-/// Gaps that a pair's regularity looks back on: two hours of a beacon by the minute.
+/// Number of events in a pair's moments: two hours of a once-a-minute beacon.
 const PAIR_MEMORY: u32 = 120;
 
-/// Gaps that regularity looks back on.
+/// Number of gaps that regularity is averaged over.
 const REGULAR_MEMORY: f32 = 32.0;
 
-/// A gap within this share of the median is near it: wider than the jitter of common implants
-/// (20%).
+/// Relative tolerance for a gap to be near the median. It exceeds the 20% jitter of common
+/// implants.
 const NEAR: f32 = 0.35;
 
 impl Pair {
-    /// The median follows by steps of a size that shrinks with the gaps seen ("frugal streaming",
-    /// Ma, Muthukrishnan, Sandler 2013, on the logarithm).
+    /// Updates the regularity, tracking the median with shrinking multiplicative steps ("frugal
+    /// streaming", Ma, Muthukrishnan and Sandler 2013, in log space).
     fn regular(&mut self, gap: f32) {
         let n = self.count as f32;
         if self.count == 1 || self.median_gap <= 0.0 {
@@ -159,7 +158,7 @@ impl Pair {
         self.regularity += (f32::from(u8::from(near)) - self.regularity) / n.min(REGULAR_MEMORY);
     }
 
-    /// Whether these are numbers that events give: what comes from outside may be none.
+    /// Validates state received from another node.
     pub const fn sound(&self) -> bool {
         let moments = self.gaps.sound() && self.bytes.sound();
         moments && self.median_gap.is_finite() && self.regularity.is_finite()

@@ -1,6 +1,5 @@
-//! What a source did lately, as numbers: one function for each class of events that moves its
-//! windows. What is remembered is in [`source_state`](super::source_state); pairs of entities and
-//! what surrounds an event are elsewhere.
+//! Updates a source's windows, with one function per event class. The state is defined in
+//! [`source_state`](super::source_state). Pairs and cross-shard state are updated elsewhere.
 
 use super::rows;
 use super::source_state::{HOUR, MINUTE, Source, TEN_MINUTES};
@@ -10,10 +9,10 @@ use threat::entity::hash_bytes;
 use threat::entropy::mix64;
 use threat::event::{Dns, Flow};
 
-/// Ports on which machines are administered from afar.
+/// Remote administration ports.
 const ADMIN_PORTS: [u16; 7] = [22, 135, 139, 445, 3389, 5985, 5986];
 
-/// Moves the windows that flows fill and reports them.
+/// Updates the flow windows and writes their values to `w`.
 pub fn flow(s: &mut Source, event: &Event, flow: &Flow, w: &mut WindowValues) {
     let time = event.time;
     s.flows.turn(time, MINUTE);
@@ -57,7 +56,7 @@ pub fn flow(s: &mut Source, event: &Event, flow: &Flow, w: &mut WindowValues) {
     w.set(W::AdminBaseline, s.compact.admin_hosts.baseline());
 }
 
-/// Moves the windows that DNS queries fill and reports them.
+/// Updates the DNS windows and writes their values to `w`.
 pub fn dns(s: &mut Source, event: &Event, dns: &Dns, w: &mut WindowValues) {
     s.queries.turn(event.time, TEN_MINUTES);
     s.nxdomain.turn(event.time, TEN_MINUTES);

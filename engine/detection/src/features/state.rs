@@ -1,10 +1,9 @@
-//! State of entities as pieces that another process can go on with: what a shard and a node
-//! remember, one piece for each entry of their tables.
+//! Incremental checkpoints of entity state, with one entry per table row.
 //!
-//! Whoever takes pieces at a batch boundary, all that changed since it took some before, and gives
-//! the newest of each to empty tables, has tables that describe the next event to the very same
-//! bits. What entries have to make room for is not told: a table that is full forgets on its own.
-//! Which events are late is known by source, not by entity, and is no part of it.
+//! Take the changed entries at each batch boundary and restore the newest version of each into
+//! empty tables, and the next event yields bit-identical features. Evictions are not recorded,
+//! because a full table evicts on its own. Lateness is tracked per source, not per entity, and is
+//! not checkpointed.
 
 use super::account::{Account, Novelty};
 use super::company::{Following, Site, Standing};
@@ -18,78 +17,78 @@ use crate::block::{HISTORY_TOKENS, History, Token};
 use serde::{Serialize, de::DeserializeOwned};
 use threat::{EntityId, codec};
 
-/// The format of a piece's bytes. To be raised whenever a table's state, or what a number in it
-/// means, changes: pieces of another version are refused, and their entities begin anew.
+/// Format version of an entry. Bump it whenever a table's state or its meaning changes. Entries of
+/// another version are rejected, and their entities start cold.
 pub const VERSION: u8 = 1;
 
-/// Bytes of a piece before it is packed: the largest state has about 1,100.
+/// Maximum size of an unpacked entry. The largest state is about 1,100 bytes.
 const PIECE_BYTES: usize = 4_096;
 
-/// Parts into which entities are put, for state that belongs to a node and not to a shard: by the
-/// high bits of their ids, as shards are, so that a group lies within one shard, or has several
-/// whole ones, wherever both are powers of two.
+/// Number of entity groups for state that belongs to a node instead of a shard. Groups use the high
+/// bits of the entity ID, as shards do. If both counts are powers of two, a group lies within one
+/// shard or spans several whole shards.
 pub const GROUPS: usize = 64;
 
-/// Why a piece cannot be taken.
+/// An error from restoring a checkpoint entry.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Its kind is none that this build knows.
+    /// This build does not know the entry's kind.
     #[error("no state of kind {0} is known")]
     Kind(u8),
-    /// It belongs to a node's surroundings, or to a shard, and was given to the other.
+    /// A cross-shard entry was passed to a shard, or the reverse.
     #[error("{0:?} is state of another table")]
     Place(Kind),
-    /// It does not unpack.
+    /// The bytes cannot be unpacked.
     #[error("{0} packed bytes are no state")]
     Packing(usize),
-    /// It is of another version, or not such a state.
+    /// The entry has another version or cannot be decoded.
     #[error(transparent)]
     Codec(#[from] codec::Error),
-    /// Its numbers are none that events give.
+    /// The state violates its invariants.
     #[error("{0:?} with numbers that no events give")]
     Unsound(Kind),
 }
 
-/// Which table a piece belongs to. The numbers are stored.
+/// The table that an entry belongs to. The discriminants are persisted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[repr(u8)]
 pub enum Kind {
     /// A hot source.
     Source = 0,
-    /// What outlives a source's windows.
+    /// The part of a source that survives eviction.
     Compact = 1,
-    /// A source with one destination and port.
+    /// A source's traffic to one destination and port.
     Pair = 2,
     /// The ports that a source tried on one host.
     PortsOnHost = 3,
-    /// The names that a source asked of one domain.
+    /// The names that a source queried under one domain.
     Subdomains = 4,
     /// The hosts that a source reached with one user agent.
     Agents = 5,
-    /// How often a source did one kind of thing.
+    /// The number of similar events from a source.
     Repeats = 6,
-    /// Who reaches for a destination.
+    /// The sources that contact a destination.
     Destination = 7,
     /// An account.
     Account = 8,
     /// A source of logons.
     LogonSource = 9,
-    /// How often accounts do what they never did.
+    /// The site-wide novelty rate of accounts.
     Novelty = 10,
-    /// The hosts inside.
+    /// The set of internal hosts.
     Site = 11,
-    /// The hosts inside that ask for a domain or reach for a host outside.
+    /// The internal hosts that query a domain or contact an external host.
     Following = 12,
-    /// What a host inside is to the others.
+    /// The traffic profile of an internal host.
     Standing = 13,
-    /// Who told of the latest failures of a source of logons.
+    /// The logs that reported a logon source's latest failures.
     Witnesses = 14,
-    /// What an account comes back to.
+    /// An account's habits.
     Habits = 15,
 }
 
 impl Kind {
-    /// All kinds, by number.
+    /// All kinds, indexed by discriminant.
     pub const ALL: [Self; 16] = [
         Self::Source,
         Self::Compact,
@@ -109,65 +108,63 @@ impl Kind {
         Self::Habits,
     ];
 
-    /// The kind of a number.
+    /// Returns the kind with the given discriminant.
     pub fn of(number: u8) -> Option<Self> {
         Self::ALL.get(usize::from(number)).copied()
     }
 
-    /// Whether it is state of a node's surroundings, else of a shard.
+    /// Returns `true` for cross-shard state, and `false` for shard state.
     pub fn is_around(self) -> bool {
         self >= Self::Destination
     }
 }
 
-/// The state of one entry of a table.
+/// The serialized state of one table entry.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Piece {
-    /// The table's [`Kind`], by number.
+    /// Discriminant of the table's [`StateKind`].
     pub kind: u8,
-    /// The entry's key.
     pub key: u64,
-    /// Whose it is: the id of its entity; of a node's surroundings the [`groups`](group) of the
-    /// entities that changed it since it was taken last.
+    /// The ID of the owning entity. For cross-shard state, a mask of the [`groups`](group_bit)
+    /// whose entities changed it since the last checkpoint.
     pub owner: u64,
-    /// Its state, versioned and packed.
+    /// The versioned, packed state.
     pub bytes: Vec<u8>,
 }
 
 impl Piece {
-    /// Its kind.
+    /// Returns the entry's kind.
     ///
     /// # Errors
-    /// [`Error::Kind`].
+    /// Returns [`Error::UnknownKind`] if this build does not know it.
     pub fn kind(&self) -> Result<Kind, Error> {
         Kind::of(self.kind).ok_or(Error::Kind(self.kind))
     }
 }
 
-/// The bit of an entity's group.
+/// Returns the mask bit of an entity's group.
 pub fn group(entity: EntityId) -> u64 {
     1 << entity.shard(GROUPS)
 }
 
-/// State that can be carried.
+/// State that can be checkpointed.
 pub(super) trait Carried: Serialize + DeserializeOwned {
-    /// Its table.
     const KIND: Kind;
 
-    /// Whether events can have given it. Scorers rely on it, and others sent it.
+    /// Checks the invariants that scorers rely on. The state may come from another node.
     fn sound(&self) -> bool;
 }
 
-/// A piece of a state: its length before it is packed, and then packed.
+/// Encodes `state` as its unpacked length followed by the packed bytes.
 pub(super) fn piece<S: Carried>(key: u64, owner: u64, state: &S) -> Piece {
-    // Only a value over the codec's limit has no bytes, and these are far below.
+    // Encoding fails only above the codec's size limit, and all states are far below it.
     let whole = codec::encode(VERSION, state).unwrap_or_default();
     let mut bytes = (whole.len() as u16).to_le_bytes().to_vec();
     pack(&whole, &mut bytes);
     Piece { kind: S::KIND as u8, key, owner, bytes }
 }
 
-/// The state of a piece.
+/// Decodes and validates an entry's state.
 pub(super) fn state<S: Carried>(piece: &Piece) -> Result<S, Error> {
     let packing = || Error::Packing(piece.bytes.len());
     let (length, packed) = piece.bytes.split_first_chunk().ok_or_else(packing)?;
@@ -182,7 +179,7 @@ pub(super) fn state<S: Carried>(piece: &Piece) -> Result<S, Error> {
     if state.sound() { Ok(state) } else { Err(Error::Unsound(S::KIND)) }
 }
 
-/// Whether all tokens are of the alphabet of this place of [`Source::histories`].
+/// Returns `true` if `history` is valid for the alphabet at this index of [`Source::histories`].
 fn spells(history: &History, place: usize) -> bool {
     const LETTERS: [Token; super::source_state::TOKEN_CLASSES] = [
         tokens::FLOW_TOKENS,
@@ -220,7 +217,7 @@ impl Carried for Pair {
     }
 }
 
-/// A window of sketches, in one of the tables that have such.
+/// Defines a checkpointed state that wraps a window of distinct-count sketches.
 macro_rules! carried_sketches {
     ($($name:ident: $words:literal),*) => {$(
         #[doc = concat!("Of the kind ", stringify!($name), ".")]
@@ -239,7 +236,7 @@ macro_rules! carried_sketches {
 
 carried_sketches!(PortsOnHost: 4, Subdomains: 4, Agents: 2);
 
-/// Of the kind of that name.
+/// The number of similar events from a source.
 #[derive(Clone, Copy, Default, serde::Serialize, serde::Deserialize)]
 pub(super) struct Repeats(pub(super) u32);
 

@@ -1,8 +1,8 @@
-//! What one shard cannot see alone: who reaches for a destination, what an account does from many
-//! sources. Kept once per node, updated before events are dealt out to shards, so that its values
-//! do not depend on the number of shards.
+//! State that no single shard can see, such as the sources that contact a destination or an
+//! account's activity from many sources. Each node has one instance, updated before events are
+//! dispatched to shards, so its values do not depend on the shard count.
 //!
-//! Also decides which events are late.
+//! This module also determines which events are late.
 
 mod carried;
 mod lateness;
@@ -28,14 +28,14 @@ use threat::entropy::mix64;
 use threat::event::{Authentication, Dns, Flow, Outcome, Process};
 use threat::{Body, Event, EventBatch, SourceId};
 
-/// Destinations, accounts and sources of logons remembered: what a large site has in an hour; at
-/// about 250 bytes each, 50 MB together.
+/// Capacity of each table: one hour of destinations, accounts or logon sources at a large site. At
+/// about 250 bytes per entry, those three take 50 MB.
 const REMEMBERED: usize = 65_536;
 
-/// The key of all hosts that start programs, among what hosts follow; any number.
+/// Arbitrary prevalence key for the set of all hosts that start programs.
 const ANY_PROGRAM: u64 = 0x70_726f_6772_616d;
 
-/// The key of the site, which has an entry for each timeline.
+/// The key of the site, which has one entry per timeline.
 const SITE: u64 = 0;
 
 const DESTINATIONS: Timelines<Destination> =
@@ -51,34 +51,31 @@ pub(super) struct Destination {
     failed_logons: Halves<Distinct<4>>,
 }
 
-/// An event's part of the surroundings.
+/// The cross-shard features of one event.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Around {
-    /// It was over for a minute when the newest event of its sending host began.
+    /// Whether the event ended over a minute before the newest event from its sending host started.
     pub late: bool,
     /// The tenant that the state created by this event is charged to.
     pub tenant: u8,
-    /// `dst.*` and `auth.*` fields, and those that compare; the others are 0.
+    /// The `dst.*`, `auth.*` and population fields. All others are 0.
     pub window: WindowValues,
 }
 
-/// The node-wide state.
+/// The node-wide feature state, shared by all shards.
 pub struct Surroundings {
     destinations: StateTable<Destination>,
     accounts: StateTable<Account>,
-    /// Of accounts that logged on.
     habits: StateTable<Habits>,
-    /// How often accounts do what they never did.
     novelty: Novelty,
-    /// Groups of the entities that changed it since it was taken last.
+    /// Mask of the entity groups that changed `novelty` since the last checkpoint.
     novelty_groups: u64,
     logon_sources: StateTable<LogonSource>,
-    /// Of their failures.
     witnesses: StateTable<Witnesses>,
     sites: StateTable<Site>,
-    /// By domain, and by host outside.
+    /// Keyed by domain, external host or program.
     followings: StateTable<Following>,
-    /// By host inside.
+    /// Keyed by internal host.
     standings: StateTable<Standing>,
     lateness: Lateness,
     /// The tenant that the tables charge new entries to.
@@ -113,7 +110,7 @@ fn tenant(source: SourceId, event: &Event) -> u8 {
 }
 
 impl Surroundings {
-    /// Looks at a batch in event order; one answer an event.
+    /// Processes a batch in event order and returns one context per event.
     pub fn observe(&mut self, batch: &EventBatch) -> Vec<Around> {
         batch.events.iter().map(|event| self.event(batch.source, event)).collect()
     }
@@ -172,11 +169,11 @@ impl Surroundings {
         *site
     }
 
-    /// What a host inside does, beside what it and the others usually do.
+    /// Updates the population statistics and sets the fields that compare a host with its baseline.
     fn company(&mut self, event: &Event, by: u64, window: &mut WindowValues) {
         let (Some(src), Some(dst)) = (&event.src, &event.dst) else { return };
         let from = src.host.hash64();
-        // Some sites have public addresses inside, which their sensor tells of connections.
+        // Some sites use public addresses internally, which their sensor marks as local.
         let ours = match &event.body {
             Body::Flow(flow) => src.host.is_internal() || flow.local_orig == Some(true),
             _ => src.host.is_internal() || self.standings.holds(from),
@@ -184,7 +181,7 @@ impl Surroundings {
         match &event.body {
             Body::Flow(flow) => {
                 let inside = dst.host.is_internal() || flow.local_resp == Some(true);
-                // A port that is closed serves nobody.
+                // A closed port does not make the host a server.
                 if inside && !flow.state.failed() && flow.received().unwrap_or(0) > 0 {
                     self.standing(dst.host.hash64(), by, event).serve(from, ours, dst, event.time);
                 }
@@ -201,7 +198,7 @@ impl Surroundings {
         window.set(W::SrcUsualFailures, f32::from(u8::from(standing.fails_as_usual())));
     }
 
-    /// A program that a host started, beside what it and the others start.
+    /// Records a process start and sets its novelty and prevalence.
     fn program(&mut self, event: &Event, process: &Process, by: u64, window: &mut WindowValues) {
         let (host, program) = (event.entity_id().0, processes::program(process));
         let new = self.standing(host, by, event).start(program, event.time);
@@ -214,7 +211,7 @@ impl Surroundings {
         window.set(W::ProcessFollowers, following.share_of(all));
     }
 
-    /// A connection from inside.
+    /// Records a connection from an internal host.
     fn flow(
         &mut self,
         event: &Event,
@@ -234,7 +231,7 @@ impl Surroundings {
         self.standing(from, by, event).reach(to, inside, flow, event.time, &site);
     }
 
-    /// A question for a name from inside.
+    /// Records a DNS query from an internal host.
     fn question(
         &mut self,
         event: &Event,
@@ -254,12 +251,12 @@ impl Surroundings {
         window.set(W::DnsFollowers, following.share(&site));
     }
 
-    /// Another source bears this id from now on.
+    /// Clears the state of `source`, whose ID is being reused.
     pub fn forget(&mut self, source: SourceId) {
         self.lateness.forget(source);
     }
 
-    /// Events of a source that were late.
+    /// Returns the number of late events from `source`.
     pub fn late(&self, source: SourceId) -> u64 {
         self.lateness.count(source)
     }
@@ -297,7 +294,7 @@ impl Surroundings {
         let Some(user) = &event.user else { return };
         let key = hash_bytes(user.as_bytes());
         ACCOUNTS.touch(&mut self.accounts, (key, by), event).count(event, auth, window);
-        // All timelines share one profile: to an empty one, every usual host would look new.
+        // All timelines share one profile, because every usual host would look new to an empty one.
         let state = self.accounts.touch_by(key, by);
         state.observe(event, auth, late, &mut self.novelty, window);
         self.novelty_groups |= by;
@@ -335,7 +332,7 @@ impl Surroundings {
         if auth.outcome == Outcome::Success && ours {
             let account = event.user.as_ref().map(|user| hash_bytes(user.as_bytes()));
             let to = event.dst.as_ref().map(|dst| dst.host.hash64());
-            // Where no sensor sees connections, hosts are known by who logs on to them.
+            // Without a network sensor, hosts are discovered through logons.
             let site = self.site(to, by, event);
             self.standing(from, by, event).log_on(account, to, event.time, &site);
         }
@@ -343,7 +340,7 @@ impl Surroundings {
             window.set(W::AuthSuccessRatioSrc10m, standing.succeeding(failures));
         }
         if auth.outcome == Outcome::Success {
-            // On a machine that many use, the failures of others are not this account's.
+            // On a shared machine, other users' failures do not count against this account.
             let own = window.get(W::AuthFailuresUser10m);
             let counted = if event.user.is_some() { failures.min(own) } else { failures };
             window.set(W::AuthSuccessesAfterFailures, counted);

@@ -1,17 +1,16 @@
-//! A bounded table of state by 64-bit key: when full, the entry that was not used for longest (by
-//! the clock algorithm, second chance) makes room. Insertion, lookup and eviction are O(1)
-//! amortised.
+//! A bounded state table with 64-bit keys and CLOCK (second chance) eviction. Insertion, lookup and
+//! eviction are amortized O(1).
 //!
 //! Every entry belongs to the tenant whose event created it. While one tenant holds more than half
 //! of a full table, only its entries are evicted, so a flood cannot flush the state of the others.
 //!
-//! Keys are hashes already (entities, pairs), so they are not hashed again. Nothing iterates in an
-//! order that the hasher decides.
+//! Keys are already hashes (of entities or pairs), so they are not hashed again. No iteration order
+//! depends on the hasher.
 
 use std::collections::HashMap;
 use std::hash::{BuildHasherDefault, Hasher};
 
-/// Passes a 64-bit key through.
+/// An identity hasher for 64-bit keys.
 #[derive(Clone, Default)]
 pub struct KeyHasher(u64);
 
@@ -32,9 +31,9 @@ impl Hasher for KeyHasher {
 struct Slot<V> {
     key: u64,
     used: bool,
-    /// Its place is in the list of what changed.
+    /// Whether the slot is in the changed list.
     changed: bool,
-    /// Whose state it is: what was or-ed together since it was taken last.
+    /// Bitwise OR of the owners that changed the entry since the last checkpoint.
     owner: u64,
     tenant: u8,
     value: V,
@@ -63,7 +62,7 @@ pub trait Table {
     /// Charges the entries that are created from now on to `tenant`.
     fn set_tenant(&mut self, tenant: u8);
 
-    /// Returns what the table has discarded since the last call.
+    /// Returns the losses since the last call.
     fn take_losses(&mut self) -> TableLosses;
 }
 
@@ -77,7 +76,7 @@ impl<V> Table for StateTable<V> {
     }
 }
 
-/// State by key, at most `capacity` entries.
+/// A map from key to state with at most `capacity` entries.
 pub struct StateTable<V> {
     index: HashMap<u64, u32, BuildHasherDefault<KeyHasher>>,
     slots: Vec<Slot<V>>,
@@ -86,18 +85,18 @@ pub struct StateTable<V> {
     losses: TableLosses,
     /// The tenant of new entries.
     tenant: u8,
-    /// Entries by tenant.
+    /// Number of entries per tenant.
     held: Vec<u32>,
     /// The tenant that holds more than half of the capacity, if there is one.
     largest: u8,
-    /// Whether it is remembered what changes.
+    /// Whether change tracking is enabled.
     tracks: bool,
-    /// Places that changed since they were taken last, in the order in which they did first.
+    /// Slots changed since the last checkpoint, in order of first change.
     changed: Vec<u32>,
 }
 
 impl<V: Default> StateTable<V> {
-    /// An empty table; memory grows with use up to `capacity` entries (at least one).
+    /// Creates an empty table that grows on demand to `capacity` entries, at least one.
     pub fn new(capacity: usize) -> Self {
         Self {
             index: HashMap::default(),
@@ -113,7 +112,7 @@ impl<V: Default> StateTable<V> {
         }
     }
 
-    /// The state of `key`, if it is here. Counts as use.
+    /// Returns the state of `key`. Counts as use.
     pub fn get(&mut self, key: u64) -> Option<&mut V> {
         let &at = self.index.get(&key)?;
         let slot = &mut self.slots[at as usize];
@@ -132,13 +131,13 @@ impl<V: Default> StateTable<V> {
         self.losses.reset += 1;
     }
 
-    /// Whether there is state of `key`. Does not count as use.
+    /// Returns `true` if the table has `key`. Does not count as use.
     pub fn holds(&self, key: u64) -> bool {
         self.index.contains_key(&key)
     }
 
-    /// The state of `key`, made anew if it is not here. What had to make room is handed to `evict`
-    /// with its key; the new state starts from `fresh()`.
+    /// Returns the state of `key`, inserting `fresh()` if it is absent. An evicted entry is passed
+    /// to `evict`.
     pub fn entry(
         &mut self,
         key: u64,
@@ -149,17 +148,17 @@ impl<V: Default> StateTable<V> {
         &mut self.slots[at].value
     }
 
-    /// [`entry`](Self::entry) with default state and nothing kept of what makes room.
+    /// Like [`entry`](Self::entry), but inserts the default state and drops any evicted entry.
     pub fn touch(&mut self, key: u64) -> &mut V {
         self.entry(key, V::default, |_, _| ())
     }
 
-    /// [`touch`](Self::touch) that notes the change, and whose state it is.
+    /// Like [`touch`](Self::touch), but records the change and its owner.
     pub fn touch_by(&mut self, key: u64, owner: u64) -> &mut V {
         self.entry_by(key, owner, V::default, |_, _| ())
     }
 
-    /// [`entry`](Self::entry) that notes the change, and whose state it is.
+    /// Like [`entry`](Self::entry), but records the change and its owner.
     pub fn entry_by(
         &mut self,
         key: u64,
@@ -172,15 +171,15 @@ impl<V: Default> StateTable<V> {
         &mut self.slots[at].value
     }
 
-    /// Notes a change of what is here.
+    /// Marks `key` as changed if it is present.
     pub fn mark(&mut self, key: u64, owner: u64) {
         if let Some(&at) = self.index.get(&key) {
             self.note(at as usize, owner);
         }
     }
 
-    /// Hands out what changed since this was last called: key, owner and state. Nothing is noted
-    /// before the first call.
+    /// Calls `f` with the key, owner and state of each entry changed since the last call. The first
+    /// call enables change tracking.
     pub fn take_changed(&mut self, mut f: impl FnMut(u64, u64, &V)) {
         self.tracks = true;
         for at in std::mem::take(&mut self.changed) {
@@ -213,7 +212,7 @@ impl<V: Default> StateTable<V> {
             self.slots.len() - 1
         } else {
             let at = self.victim();
-            // A place that is in the list already is not put there twice.
+            // Do not add a slot to the changed list twice.
             let listed = self.slots[at].changed;
             let old = std::mem::replace(&mut self.slots[at], new(listed));
             self.index.remove(&old.key);
@@ -242,17 +241,15 @@ impl<V: Default> StateTable<V> {
         }
     }
 
-    /// Entries held.
     pub fn len(&self) -> usize {
         self.slots.len()
     }
 
-    /// No entry held.
     pub fn is_empty(&self) -> bool {
         self.slots.is_empty()
     }
 
-    /// Entries that had to make room since losses were last taken.
+    /// Returns the number of evictions since the losses were last taken.
     pub fn evicted(&self) -> u64 {
         self.losses.evicted
     }

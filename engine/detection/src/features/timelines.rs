@@ -18,7 +18,7 @@ pub const TIMELINES: usize = 4;
 /// clock skew and shipping delay, and is half of the ten minutes that most rules count over.
 pub const WINDOW_SKEW: f64 = 300.0;
 
-/// The same for roles and other profiles, which are learned over half days.
+/// The allowed skew for roles and other profiles, which are learned over half days.
 pub const PROFILE_SKEW: f64 = 86_400.0;
 
 /// Seconds of a forward jump that may be a wrong date: longer than a long weekend.
@@ -29,7 +29,7 @@ fn key_on(timeline: usize, key: u64) -> u64 {
     if timeline == 0 { key } else { mix64(key ^ mix64(timeline as u64)) }
 }
 
-/// How the entries of one table are placed in time.
+/// Assigns events to the timelines of one table.
 pub struct Timelines<V> {
     /// Returns the time of an entry's windows, if it has any yet.
     pub time: fn(&V) -> Option<Timestamp>,

@@ -1,17 +1,17 @@
-//! The alphabet of event tokens: what kind of thing an entity did, in at most 256 letters a class,
-//! so that the sequence model's vocabulary is fixed and small.
+//! Event tokenization. Each class has an alphabet of at most 256 tokens, which keeps the sequence
+//! model's vocabulary small and fixed.
 
 use crate::block::Token;
 use crate::schema::Schema;
 use threat::EventClass;
 use threat::event::{Authentication, ConnState, Dns, Flow, Http, Outcome, Protocol, Tls};
 
-/// A part of a token: the column that shows it to a reader, and how many values it has.
+/// One component of a mixed-radix token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Part {
-    /// The name of the column.
+    /// The column that the component is attributed to.
     pub column: &'static str,
-    /// Its values are below.
+    /// Number of possible values.
     pub values: Token,
 }
 
@@ -27,18 +27,18 @@ const TLS: &[Part] =
 const AUTHENTICATION: &[Part] =
     &[part("activity", 3), part("outcome", 3), part("invalid_user", 2), part("method", 4)];
 
-/// Tokens of flows.
+/// Alphabet size for flows.
 pub const FLOW_TOKENS: u16 = size(FLOW);
-/// Tokens of DNS.
+/// Alphabet size for DNS.
 pub const DNS_TOKENS: u16 = size(DNS);
-/// Tokens of HTTP.
+/// Alphabet size for HTTP.
 pub const HTTP_TOKENS: u16 = size(HTTP);
-/// Tokens of TLS.
+/// Alphabet size for TLS.
 pub const TLS_TOKENS: u16 = size(TLS);
-/// Tokens of authentications.
+/// Alphabet size for authentication.
 pub const AUTHENTICATION_TOKENS: u16 = size(AUTHENTICATION);
 
-/// Tokens that parts make.
+/// Returns the alphabet size for the given components.
 const fn size(parts: &[Part]) -> u16 {
     match parts.split_first() {
         Some((first, rest)) => first.values * size(rest),
@@ -46,8 +46,8 @@ const fn size(parts: &[Part]) -> u16 {
     }
 }
 
-/// The parts of a schema's tokens, the most significant first; none when its tokens are not those
-/// of a class of events.
+/// Returns the components of a schema's tokens, most significant first. The result is empty unless
+/// the tokens belong to a built-in event class.
 pub fn parts(schema: &Schema) -> &'static [Part] {
     let class = EventClass::ALL.into_iter().find(|c| c.name() == schema.name);
     let parts = match class {
@@ -61,7 +61,7 @@ pub fn parts(schema: &Schema) -> &'static [Part] {
     if size(parts) == schema.tokens { parts } else { &[] }
 }
 
-/// The values of a token's parts, in their order.
+/// Splits a token into its component values.
 pub fn values(parts: &[Part], token: Token) -> Vec<Token> {
     let mut rest = token;
     let mut values: Vec<Token> = Vec::with_capacity(parts.len());
@@ -73,8 +73,8 @@ pub fn values(parts: &[Part], token: Token) -> Vec<Token> {
     values
 }
 
-/// Class of a responder's port: exact for the ones that everybody uses, else well-known, registered
-/// or high.
+/// Classifies a destination port: common services individually, the rest as well-known, registered
+/// or ephemeral.
 pub fn port_class(port: Option<u16>) -> u16 {
     match port {
         None | Some(0) => 0,
@@ -96,7 +96,7 @@ pub fn port_class(port: Option<u16>) -> u16 {
     }
 }
 
-/// The token of a flow.
+/// Tokenizes a flow.
 pub fn flow(flow: &Flow, port: Option<u16>) -> Token {
     let protocol = match flow.protocol {
         Protocol::Tcp => 0,
@@ -123,7 +123,7 @@ fn place(text: Option<&str>, known: &[&str]) -> u16 {
     }
 }
 
-/// The token of a DNS query.
+/// Tokenizes a DNS query.
 pub fn dns(dns: &Dns) -> Token {
     let qtype = place(dns.qtype.as_deref(), &["A", "AAAA", "PTR", "TXT", "SRV", "CNAME"]);
     let rcode = place(dns.rcode.as_deref(), &["NOERROR", "NXDOMAIN"]);
@@ -136,7 +136,7 @@ pub fn dns(dns: &Dns) -> Token {
     (qtype * 4 + rcode) * 4 + length
 }
 
-/// The token of an HTTP request.
+/// Tokenizes an HTTP request.
 pub fn http(http: &Http) -> Token {
     let method = place(http.method.as_deref(), &["GET", "POST", "HEAD", "PUT"]);
     let status = http.status.map_or(0, |s| (s / 100).clamp(1, 5));
@@ -149,7 +149,7 @@ pub fn http(http: &Http) -> Token {
     (method * 6 + status) * 6 + mime
 }
 
-/// The token of a TLS session.
+/// Tokenizes a TLS session.
 pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     let version = match tls.version.as_deref() {
         None => 0,
@@ -175,7 +175,7 @@ pub fn tls(tls: &Tls, port: Option<u16>) -> Token {
     ((version * 3 + outcome) * 3 + validation) * 4 + port
 }
 
-/// The token of an authentication.
+/// Tokenizes an authentication event.
 pub fn authentication(auth: &Authentication) -> Token {
     let outcome = match auth.outcome {
         Outcome::Success => 0,

@@ -1,9 +1,9 @@
-//! Features in words: what a column holds and in which unit, for everybody who shows one to a
-//! reader. Rules and machine formats use the columns' names.
+//! Human-readable descriptions of feature columns, with units. Rules and machine formats use the
+//! column names instead.
 
 use crate::schema::{ACCOUNT, HABITS, HOUR, RISK, WEEKDAY};
 
-/// A column's words, without an article and the same whatever class of events it stands in.
+/// Column descriptions. They have no article and are the same for every event class.
 const COLUMNS: &[(&str, &str)] = &[
     // Flows.
     ("duration", "duration in seconds"),
@@ -104,8 +104,7 @@ const COLUMNS: &[(&str, &str)] = &[
     ("shape", "set of fields"),
 ];
 
-/// A feature in words with its unit; `None` for a column of no built-in schema, whose name has to
-/// do.
+/// Returns the description of a column, or `None` if it is not in a built-in schema.
 pub fn column(name: &str) -> Option<&'static str> {
     COLUMNS.iter().find(|c| c.0 == name).map(|c| c.1)
 }

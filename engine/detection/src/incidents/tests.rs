@@ -72,7 +72,7 @@ fn an_infected_host_is_one_story_with_raised_severity() {
         threat(host, ThreatClass::DomainGeneration, &["xkqjz.example.org"], 900),
         threat(host, ThreatClass::CommandAndControl, &["198.51.100.7:6667/tcp"], 60),
         threat(host, ThreatClass::Anomaly, &["198.51.100.7:6667/tcp"], 10),
-        // The controller itself was flagged too: part of the same story.
+        // The C2 server was flagged too and belongs to the same incident.
         threat("198.51.100.7", ThreatClass::CommandAndControl, &["192.168.1.116:4000/tcp"], 3),
     ];
     let incidents = group(&threats, &Names::default());
@@ -87,7 +87,7 @@ fn an_infected_host_is_one_story_with_raised_severity() {
     assert!(i.advice.starts_with("Isolate the host"));
 }
 
-/// A host that told of itself, by a name that could be anybody's.
+/// Builds a self-reported finding for a host whose name is not recognizably internal.
 fn told(who: &str, class: ThreatClass, severity: Severity) -> Threat {
     Threat { severity, ..threat(who, class, &[who], 1) }
 }
@@ -111,7 +111,7 @@ fn what_a_host_tells_of_itself_is_one_story_with_what_a_sensor_saw() {
     assert_eq!(joined.len(), 1);
     assert_eq!((joined[0].severity, joined[0].threats.len()), (Severity::Critical, 3));
 
-    // An administrator does this and that; hardly all of it within one log.
+    // An administrator may trigger a few tactics, but rarely this many.
     threats = [Discovery, Execution, Persistence].map(|c| told(host, c, Severity::Low)).to_vec();
     assert_eq!(group(&threats, &names)[0].severity, Severity::Low);
     threats.push(told(host, CredentialTheft, Severity::Low));

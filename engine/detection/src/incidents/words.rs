@@ -1,4 +1,4 @@
-//! The text of an incident: its title and advice; and its rank in the list.
+//! Incident titles, advice and sort order.
 
 use super::{Family, Group, Key, target_host};
 use std::cmp::Reverse;
@@ -7,11 +7,11 @@ use text::number;
 use threat::entity::Entity;
 use threat::{Host, Incident, Severity, Text, Threat, ThreatClass};
 
-/// Names of actors in a title; more would hide its verb.
+/// Maximum number of actors named in a title. More would obscure the verb.
 const TITLE_ACTORS: usize = 3;
 
-/// The threat that an incident is about: a named class before an unnamed one, then by severity and
-/// score.
+/// Returns an incident's primary finding. Classified findings rank above anomalies, then by
+/// severity and score.
 pub(super) fn main_threat<'a>(threats: &[&'a Threat]) -> &'a Threat {
     let mut best = threats[0];
     for &t in threats {
@@ -25,12 +25,12 @@ pub(super) fn main_threat<'a>(threats: &[&'a Threat]) -> &'a Threat {
     best
 }
 
-/// A score's place, as a whole number that sorts like it.
+/// Converts a score to an integer with the same ordering.
 fn ordered(score: f32) -> i64 {
     (f64::from(score) * 1e6) as i64
 }
 
-/// The sort key that puts the most severe incident first.
+/// Returns the sort key that puts the most severe incident first.
 pub(super) fn rank(i: &Incident) -> (Reverse<Severity>, Reverse<i64>, Reverse<u64>, Text) {
     (Reverse(i.severity), Reverse(ordered(i.score)), Reverse(i.count), i.id.clone())
 }
@@ -39,7 +39,8 @@ fn plural(n: u64, one: &str) -> String {
     if n == 1 { format!("1 {one}") } else { format!("{} {one}s", number(n)) }
 }
 
-/// Classes of the threats in catalogue order, in lower-case words; the unnamed one only by itself.
+/// Returns the findings' classes in catalogue order. Anomaly is included only if it is the sole
+/// class.
 fn classes(threats: &[&Threat]) -> Vec<ThreatClass> {
     let all: BTreeSet<ThreatClass> = threats.iter().map(|t| t.class).collect();
     let named: Vec<_> = all.iter().copied().filter(|&c| c != ThreatClass::Anomaly).collect();
@@ -70,7 +71,7 @@ fn class_words(c: ThreatClass) -> &'static str {
     }
 }
 
-/// The service of the port that most of the targets name, where its name says more than the port.
+/// Returns the well-known service on the port that the majority of the targets use, if any.
 fn service(threats: &[&Threat]) -> Option<&'static str> {
     let mut ports: BTreeMap<u16, u64> = BTreeMap::new();
     for t in threats {
@@ -103,7 +104,7 @@ fn service(threats: &[&Threat]) -> Option<&'static str> {
     })
 }
 
-/// The entity with its kind, as the start of a sentence.
+/// Formats the entity with its kind, to start a sentence.
 fn subject(e: &Entity) -> String {
     match e {
         Entity::Host(h) => format!("Host {h}"),
@@ -112,8 +113,8 @@ fn subject(e: &Entity) -> String {
     }
 }
 
-/// The rule that matched most often in the most severe threats, so that it fits the severity beside
-/// it.
+/// Returns the most frequent rule among the most severe findings, so that it matches the displayed
+/// severity.
 fn rule(threats: &[&Threat]) -> Option<Text> {
     let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
     let worst = threats.iter().map(|t| t.severity).max();
@@ -124,17 +125,17 @@ fn rule(threats: &[&Threat]) -> Option<Text> {
     seen.into_iter().max_by_key(|&(r, n)| (n, Reverse(r))).map(|(r, _)| r.clone())
 }
 
-/// What one of ours did.
+/// Returns the title for an internal entity's incident.
 fn own_title(entity: &Entity, threats: &[&Threat]) -> String {
     let who = subject(entity);
     let classes = classes(threats);
     let list = classes.iter().map(|&c| class_words(c)).collect::<Vec<_>>().join(", ");
     let reached = super::hosts(threats.iter().copied());
-    // A threat keeps only so many targets: then their number is a lower bound.
+    // A finding stores a limited number of targets, so the count may be a lower bound.
     let more = threats.iter().any(|t| t.targets.turned_away > 0);
     let place = match (reached.len(), more) {
         (1, false) => reached.keys().next().map_or(String::new(), |h| format!(" on {h}")),
-        // What was kept is one host with many ports; the others may be more of its ports.
+        // The stored targets are ports of one host, and the dropped ones may be too.
         (1, true) => reached.keys().next().map_or(String::new(), |h| format!(" on ports of {h}")),
         (n, false) => format!(" on {}", plural(n as u64, "host")),
         (n, true) => format!(" on at least {}", plural(n as u64, "host")),
@@ -166,7 +167,7 @@ fn own_title(entity: &Entity, threats: &[&Threat]) -> String {
     }
 }
 
-/// The verb of a family, for one actor and for several; it may need a preposition to its object.
+/// Returns a family's verb phrase, singular or plural, and the preposition before its object.
 fn deed(family: Family, many: bool, threats: &[&Threat]) -> (String, &'static str) {
     let s = if many { "" } else { "s" };
     match family {
@@ -196,7 +197,7 @@ fn deed(family: Family, many: bool, threats: &[&Threat]) -> (String, &'static st
     }
 }
 
-/// `240 hosts`, or the one by its name.
+/// Formats the actors as a count such as `240 hosts`, or by name if there is only one.
 fn crowd(actors: &[(&Entity, u64)]) -> String {
     match actors {
         [(one, _)] => one.to_string(),
@@ -223,7 +224,7 @@ fn most_active(actors: &[(&Entity, u64)]) -> String {
     format!(" (most active: {})", names.join(", "))
 }
 
-/// One line for a person. `actors` are the group's entities, most active first.
+/// Returns a one-line title. `actors` are the group's entities, most active first.
 pub(super) fn title(group: &Group<'_>, actors: &[(&Entity, u64)]) -> String {
     let ts = &group.threats;
     let many = actors.len() > 1;
@@ -255,7 +256,7 @@ pub(super) fn title(group: &Group<'_>, actors: &[(&Entity, u64)]) -> String {
     }
 }
 
-/// What to do next about a tactic on a host.
+/// Returns the recommended response to a host-based tactic.
 const fn on_host(tactic: ThreatClass) -> &'static str {
     match tactic {
         ThreatClass::InitialAccess | ThreatClass::Execution => {
@@ -289,7 +290,7 @@ const fn on_host(tactic: ThreatClass) -> &'static str {
     }
 }
 
-/// What to do next, concretely.
+/// Returns the recommended next steps for an incident.
 pub(super) fn advice(group: &Group<'_>, main: &Threat) -> String {
     let inside = match &group.key {
         Key::Own(e) => Some(e),

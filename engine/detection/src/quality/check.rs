@@ -1,4 +1,4 @@
-//! One check of one field, and the changes that it reports.
+//! A single data quality check, and the list of issues that checks report.
 
 use super::fields::Reading;
 use super::note::{Change, Note};
@@ -6,71 +6,66 @@ use super::rate::{Outcome, Rate};
 use crate::features::sketch::Distinct;
 use threat::{EventClass, Text, Timestamp};
 
-/// Which record is looked at.
+/// The record being checked.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Seen {
-    /// Its class.
     pub class: EventClass,
-    /// Its entity.
     pub who: u64,
-    /// When it happened.
     pub time: Timestamp,
 }
 
-/// What is taken for a case.
+/// The condition that a check counts as a violation.
 #[derive(Clone, Debug)]
 pub(super) enum What {
-    /// The field is missing where its kind of record has it.
+    /// The field is missing from a record kind that always has it.
     Missing { before: f64 },
-    /// The same for kinds that have it often.
+    /// The field is missing from a record kind that often has it.
     Vanished { before: f64 },
-    /// Beyond `limits`; `seen` before, and how far beyond now.
+    /// The value is outside `limits`. `seen` is the baseline range, and `now` the range of the
+    /// violations.
     Outside { limits: (f64, f64), seen: (f64, f64), now: (f64, f64) },
-    /// Outside of what 98% were in.
+    /// The value is outside the central 98% of the baseline.
     Shifted { low: f64, high: f64 },
-    /// The same value as in the observation before.
+    /// The value equals the previous one.
     Constant { last: u64, before: u64 },
-    /// None of the values `known`.
+    /// The value is not in `known`.
     Varied { known: Vec<u64>, new: Distinct<16> },
-    /// None of the values `known`, in most records.
+    /// The value is not in `known`. Reported only if most records violate this.
     Replaced { known: Vec<u64> },
-    /// So far behind.
+    /// The event time lags by more than `limit` seconds.
     Backwards { limit: f64, usual: f64, most: f64 },
-    /// The same time as in the observation before.
+    /// The event time equals the previous one.
     Stuck { last: u64 },
 }
 
-/// A check with its watch.
+/// A condition and the detector for its violation rate.
 #[derive(Clone, Debug)]
 pub(super) struct Check {
-    /// The bit of the field.
+    /// The field's bit in the presence mask.
     pub bit: usize,
-    /// Its name; none for event time.
+    /// The field's name, or `None` for event time.
     pub field: Option<Text>,
-    /// What is a case.
     pub what: What,
-    /// How often cases come.
     pub rate: Rate,
-    /// Where the note about it is while it lasts.
+    /// Index of the check's open issue, if any.
     pub note: Option<usize>,
 }
 
-/// New values that are told: so many times as many as there were before, and so many at least. By
-/// day there are more kinds of queries than by night, and a handful more after an upgrade.
+/// New values are reported once they reach this multiple of the baseline cardinality and this
+/// minimum count. Daytime traffic has more query types than night traffic, and upgrades add a few.
 const MANY: (u64, u64) = (4, 20);
 
-/// Estimated distinct values of a sketch.
+/// Returns the estimated number of distinct values in `sketch`.
 fn distinct(sketch: &Distinct<16>) -> u64 {
     sketch.union_estimate(&Distinct::default()).round() as u64
 }
 
 impl Check {
-    /// A check of a field that tells nothing yet.
     pub const fn new(bit: usize, field: Option<Text>, what: What, rate: Rate) -> Self {
         Self { bit, field, what, rate, note: None }
     }
 
-    /// Is this value a case? `None` where there is nothing to judge.
+    /// Returns whether `reading` is a violation, or `None` if the check does not apply to it.
     pub fn case(&mut self, reading: Reading) -> Option<bool> {
         let case = match (&mut self.what, reading) {
             (What::Outside { limits, .. }, Reading::Amount(v)) => {
@@ -94,7 +89,7 @@ impl Check {
         Some(case)
     }
 
-    /// Keeps how far a case is from what was before.
+    /// Records how far a violation lies from the baseline.
     fn note_case(&mut self, reading: Reading) {
         if self.rate.calm() {
             self.begin();
@@ -111,7 +106,7 @@ impl Check {
         }
     }
 
-    /// Forgets what earlier cases were.
+    /// Clears the statistics of earlier violations.
     fn begin(&mut self) {
         match &mut self.what {
             What::Outside { now, .. } => *now = (f64::INFINITY, f64::NEG_INFINITY),
@@ -121,7 +116,7 @@ impl Check {
         }
     }
 
-    /// May it be told? A vocabulary that varies grows by many times what it was.
+    /// Returns `true` if the change is large enough to report. A vocabulary must grow severalfold.
     fn credible(&self) -> bool {
         match &self.what {
             What::Varied { known, new } => {
@@ -131,7 +126,7 @@ impl Check {
         }
     }
 
-    /// Takes an observation and keeps the note about it, where there is one, up to date.
+    /// Observes one record and updates the check's issue, if it has one.
     #[inline]
     pub fn observe(&mut self, case: bool, seen: &Seen, notes: &mut Notes) {
         if !case && self.rate.calm() {
@@ -179,20 +174,21 @@ fn same(last: &mut u64, value: u64) -> bool {
     std::mem::replace(last, value) == value
 }
 
-/// Notes of a source, at most [`NOTES`].
+/// The issues of one source, at most [`MAX_ISSUES`].
 #[derive(Clone, Debug, Default)]
 pub(super) struct Notes {
-    /// In the order in which they were told.
+    /// In reporting order.
     pub told: Vec<Note>,
-    /// Further ones.
+    /// Number of issues dropped because the list was full.
     pub turned_away: u64,
 }
 
-/// Notes kept of a source: more than a person reads; further ones are counted.
+/// Maximum number of issues stored per source, more than anyone reads. Further issues are only
+/// counted.
 pub(super) const NOTES: usize = 64;
 
 impl Notes {
-    /// Keeps a note, and tells where.
+    /// Stores an issue and returns its index, or `None` if the list is full.
     pub fn add(&mut self, note: Note) -> Option<usize> {
         if self.told.len() >= NOTES {
             self.turned_away += 1;
@@ -202,8 +198,8 @@ impl Notes {
         Some(self.told.len() - 1)
     }
 
-    /// Tells of what an observation at `time` led to, or keeps the note at `place`, which tells of
-    /// it already, up to date.
+    /// Applies the outcome of an observation at `time`: opens a new issue, or updates the one at
+    /// `index`.
     pub fn follow(
         &mut self,
         place: &mut Option<usize>,

@@ -1,4 +1,4 @@
-//! The records of one class of one source.
+//! Data quality monitoring of one event class from one source.
 
 use super::check::{Check, Notes, Seen, What};
 use super::fields::{Reading, Readings};
@@ -9,22 +9,24 @@ use std::collections::BTreeMap;
 use threat::entropy::mix64;
 use threat::{Event, EventClass, Text, Timestamp};
 
-/// Entities that were observed last; none of them is observed again until so many others were, or
-/// [`PASSED`] records were passed over. A burst of one host is few observations.
+/// Number of most recently observed entities that are skipped, until [`MAX_SKIPPED`] records in a
+/// row have been skipped. A burst from one host yields few observations.
 const RECENT: usize = 16;
 
-/// Records passed over until one is observed whosever it is: a source of few machines is watched,
-/// too, and a flood of one is not all that is seen.
+/// After this many skipped records, the next is observed regardless of its entity. Sources with few
+/// machines are still monitored, and one flood does not dominate.
 const PASSED: u32 = 8;
 
-/// Records that are all looked at after the reference: a small log is watched as well as can be.
+/// Number of observations after the baseline that are not sampled, so that small logs get full
+/// coverage.
 const ALL: u64 = 10_000;
 
-/// After these one record in so many is looked at: what a corruption of many records shows, a
-/// sample shows, and the whole path stays within 2% of its cost.
+/// After that, one record in this many is observed. A sample reveals any widespread corruption and
+/// keeps the overhead within 2% of the pipeline's cost.
 const SAMPLED: u64 = 8;
 
-/// Records of the source during which a class has to be silent before that is told.
+/// Number of records that the source must deliver while a class is silent before the silence is
+/// reported.
 const MEANWHILE: u64 = 1_000;
 
 #[derive(Clone, Debug)]
@@ -43,12 +45,12 @@ struct Watching {
     values: Vec<Check>,
 }
 
-/// Checks of whether fields are there. Only those with a case, or with cases not long ago, cost.
+/// Field presence checks. Only checks with a current or recent violation cost any time.
 #[derive(Clone, Debug)]
 struct Presence {
-    /// By bit.
+    /// Keyed by field bit.
     checks: BTreeMap<usize, Check>,
-    /// The bits of those that are not calm.
+    /// Mask of the checks that are not idle.
     busy: u64,
 }
 
@@ -99,7 +101,7 @@ impl Watching {
     }
 }
 
-/// The watch over a class.
+/// The data quality monitor of one event class.
 #[derive(Clone, Debug)]
 pub(super) struct ClassWatch {
     class: EventClass,
@@ -108,17 +110,16 @@ pub(super) struct ClassWatch {
     next: usize,
     passed: u32,
     course: Course,
-    /// Records of the source up to the last of this class that was no stray.
+    /// The source's record count at the last record of this class that was not a stray.
     at: u64,
-    /// Records of other classes while this one was silent, as long as it is not sure that it was.
+    /// Number of records of other classes during a possible gap that is not yet confirmed.
     meanwhile: Option<u64>,
     gap: Option<usize>,
-    /// Observations that were compared with the reference.
+    /// Number of observations compared with the baseline.
     pub compared: u64,
 }
 
 impl ClassWatch {
-    /// Over nothing yet.
     pub fn new(class: EventClass) -> Self {
         Self {
             class,
@@ -134,7 +135,7 @@ impl ClassWatch {
         }
     }
 
-    /// Takes the next record, the `number`-th of its source.
+    /// Observes the next record, which is record `number` of its source.
     pub fn observe(&mut self, event: &Event, number: u64, notes: &mut Notes) {
         let behind = self.go_on(event.time, number, notes);
         if self.compared >= ALL && !mix64(self.course.records).is_multiple_of(SAMPLED) {
@@ -159,7 +160,7 @@ impl ClassWatch {
         }
     }
 
-    /// Moves event time on and tells how many seconds the record lies behind.
+    /// Advances event time and returns the record's lag in seconds.
     fn go_on(&mut self, time: Timestamp, number: u64, notes: &mut Notes) -> f64 {
         let step = self.course.step(time);
         if step == Step::Waiting {
@@ -172,7 +173,7 @@ impl ClassWatch {
         match step {
             Step::Behind(seconds) => seconds,
             Step::Gap(from, to) => {
-                // Where all was silent it is a gap of the source.
+                // If all classes were silent, the gap is reported for the source instead.
                 if meanwhile.is_some_and(|n| n >= MEANWHILE) {
                     let usual = self.course.longest;
                     tell_gap(Some(self.class), (from, to), usual, &mut self.gap, notes);
@@ -183,7 +184,7 @@ impl ClassWatch {
         }
     }
 
-    /// Whether this record is one of too many of its entity.
+    /// Returns `true` if this record should be skipped because its entity was observed recently.
     fn passes_over(&mut self, entity: u64) -> bool {
         if self.passed < PASSED && self.recent.contains(&entity) {
             self.passed += 1;
@@ -195,8 +196,8 @@ impl ClassWatch {
         false
     }
 
-    /// What is to be told when the class ended long before its source, which has `records` and goes
-    /// up to `latest`.
+    /// Returns an issue if the class stopped long before its source, which has `records` records up
+    /// to `latest`.
     pub fn silent(&self, records: u64, latest: Timestamp) -> Option<Note> {
         let last = self.course.latest?;
         let seconds = latest.since(last);
@@ -214,7 +215,7 @@ impl ClassWatch {
     }
 }
 
-/// Tells of a gap, or adds it to the note that tells of one already.
+/// Reports a gap, or adds it to the existing gap issue.
 pub(super) fn tell_gap(
     class: Option<EventClass>,
     (from, to): (Timestamp, Timestamp),

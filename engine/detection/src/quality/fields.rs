@@ -1,13 +1,13 @@
-//! What is watched of a record: which fields its class has, and what stands in them.
+//! The monitored fields of each event class, and their values in a record.
 
 use threat::entity::hash_bytes;
 use threat::entropy::mix64;
 use threat::event::{Body, Flow, Http, Outcome, Protocol, Tls, Value};
 use threat::{Event, EventClass, Text};
 
-/// Typed fields of a class: those of every event and at most fourteen of its own.
+/// Maximum number of typed fields per class: six common ones and up to fourteen of its own.
 pub(super) const TYPED: usize = 20;
-/// Untyped fields of a class that are watched, by name: a sensor's schema; further ones are not.
+/// Maximum number of untyped fields monitored per class, enough for a sensor's schema.
 pub(super) const EXTRA: usize = 32;
 /// The bit of the first untyped field in [`Readings::present`].
 pub(super) const FIRST_EXTRA: usize = 32;
@@ -15,9 +15,9 @@ pub(super) const FIRST_EXTRA: usize = 32;
 /// A typed field.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Field {
-    /// Its name, as Zeek and this crate's rules have it.
+    /// The name used by Zeek and by this crate's rules.
     pub name: &'static str,
-    /// Whether it says what kind of record this is, so that what else is there depends on it.
+    /// Whether the field determines the record kind, and therefore which other fields are present.
     pub kind: bool,
 }
 
@@ -119,7 +119,7 @@ const FILE: [Field; 7] = [
 
 const ANOMALY: [Field; 2] = [kind("name"), field("detail")];
 
-/// The typed field of a class at a bit of [`Readings::present`].
+/// Returns the typed field of `class` at a bit of [`Readings::present`].
 pub(super) fn typed(class: EventClass, bit: usize) -> Option<Field> {
     let own: &[Field] = match class {
         EventClass::Flow => &FLOW,
@@ -135,43 +135,42 @@ pub(super) fn typed(class: EventClass, bit: usize) -> Option<Field> {
     COMMON.iter().chain(own).nth(bit).copied()
 }
 
-/// What stands in a field.
+/// The monitored value of one field.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) enum Reading {
-    /// Nothing.
     #[default]
     Absent,
-    /// Something, of which only that is watched.
+    /// The field is present, and only its presence is monitored.
     Present,
-    /// A number.
     Amount(f64),
-    /// A word of a vocabulary that the sensor sets, by its hash.
+    /// The hash of a value from a vocabulary that the sensor defines.
     Category(u64),
-    /// What the traffic names, by its hash: hosts, accounts, programs. New ones are its nature.
+    /// The hash of a name from the traffic, such as a host, account or program. New names are
+    /// normal.
     Name(u64),
 }
 
-/// What is watched of a record.
+/// The monitored values of one record.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Readings {
-    /// What kind of record: what a field's presence depends on, and its log.
+    /// Hash of the record's log and of the fields that determine its kind.
     pub kind: u64,
-    /// The typed fields that are present by their place, from [`FIRST_EXTRA`] on the untyped ones.
+    /// Presence mask: typed fields by index, then untyped fields from [`FIRST_EXTRA`].
     pub present: u64,
-    /// The typed fields.
+    /// The values of the typed fields.
     pub values: [Reading; TYPED],
     filled: usize,
 }
 
 impl Readings {
-    /// Of an event. `names` are the untyped fields that are watched.
+    /// Reads the monitored values of `event`. `names` lists the monitored untyped fields.
     pub fn of(event: &Event, names: &[Text]) -> Self {
         let mut all = Self::default();
         let sides = [&event.src, &event.dst];
         for (side, endpoint) in sides.into_iter().enumerate() {
             all.seen(endpoint.is_some());
             let port = endpoint.as_ref().and_then(|e| e.port);
-            // Which port is called is behaviour; that a client's port never changes is not.
+            // Destination ports reflect behaviour, but a constant client port indicates bad data.
             all.push(match port {
                 Some(port) if side == 0 => Reading::Name(u64::from(port)),
                 Some(_) => Reading::Present,
@@ -220,7 +219,7 @@ impl Readings {
         self.push(amount.map_or(Reading::Absent, Reading::Amount));
     }
 
-    /// Reads the typed part and returns what kind of record it is.
+    /// Reads the typed fields and returns the record kind.
     fn body(&mut self, body: &Body) -> u64 {
         match body {
             Body::Flow(flow) => self.flow(flow),
@@ -330,8 +329,8 @@ impl Readings {
         version ^ mix64(3 * flag(t.established) + flag(t.resumed))
     }
 
-    /// Notes which of `names` are there. Records of a log have their fields in one order, so the
-    /// next name is mostly the next field.
+    /// Records which of `names` are present. A log lists its fields in a fixed order, so the search
+    /// starts after the previous match.
     fn extra(&mut self, extra: &[(Text, Value)], names: &[Text]) {
         let mut next = 0;
         for (name, value) in extra {

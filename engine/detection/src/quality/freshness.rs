@@ -1,36 +1,36 @@
-//! Event time of a stream of records: does it go on as it did?
+//! Tracks the progress of event time in a stream of records.
 //!
-//! A gap is reported when it is longer than all before, which is a matter of chance for one gap in
-//! as many as were seen (exchangeability), and many times longer at that: by chance alone that
-//! needs a tail so heavy that the gaps have no mean.
+//! A gap is reported only if it is many times longer than all earlier gaps. Under exchangeability,
+//! one gap in n sets a record by chance. Exceeding the record severalfold by chance requires a
+//! distribution so heavy-tailed that it has no mean.
 
 use super::REFERENCE;
 use threat::Timestamp;
 
-/// A gap is told when so many times longer than the longest that was not told.
+/// A gap is reported if it is this many times longer than the longest unreported gap.
 const TIMES_LONGER: f64 = 10.0;
 
-/// No shorter gap is told, seconds: who reads a report does not look into less.
+/// Shortest reported gap, in seconds. Shorter gaps are not worth investigating.
 const GAP_FLOOR: f64 = 300.0;
 
-/// Records that have to go on ahead before time is taken to have moved there, or to go on behind
-/// before what was ahead is taken for astray.
+/// Number of records needed to confirm a forward jump, or to confirm that the records ahead were
+/// strays.
 const CONFIRMED: u32 = 8;
 
-/// Seconds by which a confirming record may lie before the first one ahead: sensors write flows
-/// when these end.
+/// Seconds by which a confirming record may precede the first record after a jump. Sensors write
+/// flows when they end.
 const SLACK: f64 = 60.0;
 
-/// What a record's time says.
+/// The interpretation of one record's timestamp.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum Step {
-    /// So many seconds behind the latest; 0 when it is the latest.
+    /// The record lags the latest time by this many seconds, or 0 if it is the latest.
     Behind(f64),
-    /// Far ahead: later records will tell what that means.
+    /// The time jumped forward, and later records must confirm it.
     Waiting,
-    /// Time has moved on over a gap.
+    /// A confirmed gap between the two times.
     Gap(Timestamp, Timestamp),
-    /// So many records before this one were astray, by so many seconds at most.
+    /// This many preceding records were strays, ahead by at most this many seconds.
     Astray(u32, f64),
 }
 
@@ -42,20 +42,20 @@ struct Ahead {
     behind: u32,
 }
 
-/// The event time of a stream.
+/// The event-time clock of a stream.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Course {
-    /// The greatest time that is no stray.
+    /// The latest time, excluding strays.
     pub latest: Option<Timestamp>,
-    /// Records.
     pub records: u64,
-    /// The longest gap that was not reported, seconds.
+    /// The longest unreported gap, in seconds.
     pub longest: f64,
     pending: Option<Ahead>,
 }
 
 impl Course {
-    /// The gap that would be reported, seconds; infinite until enough records were seen.
+    /// Returns the gap length in seconds above which a gap is reported. It is infinite until the
+    /// baseline is complete.
     pub fn limit(&self) -> f64 {
         if self.records <= REFERENCE as u64 {
             return f64::INFINITY;
@@ -63,7 +63,7 @@ impl Course {
         (self.longest * TIMES_LONGER).max(GAP_FLOOR)
     }
 
-    /// Takes the time of the next record.
+    /// Observes the next record's time.
     pub fn step(&mut self, time: Timestamp) -> Step {
         self.records += 1;
         let Some(latest) = self.latest else {

@@ -1,109 +1,108 @@
-//! A reported change in the data quality of a source.
+//! Reported data quality issues.
 
 use serde::{Deserialize, Serialize};
 use threat::{EventClass, Text, Timestamp};
 
-/// A change of what a source delivers.
+/// A change in the data quality of a source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Note {
-    /// The class of its events; none where it is about all records.
+    /// The affected event class, or `None` for all records.
     pub class: Option<EventClass>,
-    /// The field; none where it is about whole records or their times.
+    /// The affected field, or `None` for whole records or their times.
     pub field: Option<Text>,
-    /// What has changed.
     pub change: Change,
-    /// Event time of the first record that shows it.
+    /// Event time of the first affected record.
     pub since: Timestamp,
-    /// Event time of the last one.
+    /// Event time of the last affected record.
     pub last: Timestamp,
-    /// Event time by which it was over; none while it lasts.
+    /// Event time at which the issue ended, or `None` if it is ongoing.
     pub until: Option<Timestamp>,
-    /// Records looked at since: a sample, in which a busy entity counts little.
+    /// Number of records sampled since the issue began. Busy entities are underrepresented.
     pub looked_at: u64,
-    /// Those that show it.
+    /// Number of sampled records that are affected.
     pub cases: u64,
 }
 
-/// Kinds of changes, each with what was before. Shares are of 1.
+/// A kind of data quality change, with its baseline. Fractions range from 0 to 1.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "kind")]
 pub enum Change {
-    /// A field is missing in records of kinds that used to have it.
+    /// A field is missing from record kinds that used to have it.
     Missing {
-        /// Share of these records that had none.
+        /// Baseline fraction of these records without the field.
         before: f64,
     },
-    /// A field that was often there has nearly vanished.
+    /// A field that was often present has nearly vanished.
     Vanished {
-        /// Share of these records that had none.
+        /// Baseline fraction of these records without the field.
         before: f64,
     },
-    /// Values far outside of everything seen before.
+    /// Values lie far outside the baseline range.
     Outside {
-        /// Least value before.
+        /// Baseline minimum.
         low: f64,
-        /// Greatest value before.
+        /// Baseline maximum.
         high: f64,
-        /// Least such value now; none where they are no finite numbers.
+        /// Minimum of the outlying values, or `None` if none is finite.
         now_low: Option<f64>,
-        /// Greatest such value now.
+        /// Maximum of the outlying values, or `None` if none is finite.
         now_high: Option<f64>,
     },
-    /// Most values lie where few did: another unit, another scale.
+    /// Most values lie where few did before, which suggests a change of unit or scale.
     Shifted {
-        /// 98% of the values were no less.
+        /// Lower bound of the central 98% of the baseline.
         low: f64,
-        /// 98% of the values were no greater.
+        /// Upper bound of the central 98% of the baseline.
         high: f64,
     },
-    /// One value and no other.
+    /// The field has become constant.
     Constant {
-        /// Different values before.
+        /// Number of distinct values in the baseline.
         before: u64,
     },
-    /// Many values that were never seen before.
+    /// The field has many new values.
     Varied {
-        /// Different values before.
+        /// Number of distinct values in the baseline.
         before: u64,
-        /// Different new ones since, by estimate.
+        /// Estimated number of distinct new values.
         new: u64,
     },
-    /// Mostly values that were never seen before: another vocabulary.
+    /// Most values are new, which suggests a different vocabulary.
     Replaced {
-        /// Different values before.
+        /// Number of distinct values in the baseline.
         before: u64,
     },
-    /// Nothing came for long, then it went on.
+    /// Records stopped for a long time and then resumed.
     Gap {
-        /// Seconds without a record: the longest such gap.
+        /// Length of the longest such gap, in seconds.
         seconds: f64,
-        /// The longest gap before that was none.
+        /// The longest earlier gap that was not reported, in seconds.
         usual: f64,
     },
-    /// Nothing came from then on, though the source went on.
+    /// The class stopped while the source continued.
     Silent {
         /// Seconds from the last record of the class to the last of the source.
         seconds: f64,
-        /// The longest gap before that was none.
+        /// The longest earlier gap that was not reported, in seconds.
         usual: f64,
     },
-    /// Event time lies behind what came before.
+    /// Event time lags behind earlier records.
     Backwards {
-        /// By how many seconds at most.
+        /// Maximum lag in seconds.
         seconds: f64,
-        /// By how many seconds at most before.
+        /// Maximum lag in the baseline, in seconds.
         usual: f64,
     },
-    /// Single records lie far ahead of those around them.
+    /// Isolated records lie far ahead of their neighbours.
     Ahead {
-        /// By how many seconds at most.
+        /// Maximum lead in seconds.
         seconds: f64,
     },
-    /// Event time stands still.
+    /// Event time has stopped advancing.
     Stuck,
-    /// Records cannot be read.
+    /// Records cannot be parsed.
     Malformed {
-        /// Share of records before.
+        /// Baseline fraction of malformed records.
         before: f64,
     },
 }

@@ -1,87 +1,88 @@
-//! Is something more frequent than can be tolerated?
+//! A sequential test of whether violations exceed a tolerated rate.
 //!
-//! Against "at most `tolerated` of the observations, whatever came before" some bets on higher
-//! rates are placed. The wealth of a bet that is opened anew whenever it is broke is an e-CUSUM;
-//! the mean of several reaches a threshold T no sooner, on average, than after T observations while
-//! the rate is tolerated (e-detectors: Shin, Ramdas, Rinaldo, "E-detectors: a nonparametric
-//! framework for sequential change detection", 2022). Observations need not be independent, as long
-//! as the chance of each, given those before, is tolerated.
+//! Several bets on higher rates are placed against the null hypothesis that each observation is a
+//! violation with probability at most `tolerated`. The wealth of a bet that restarts whenever it is
+//! ruined is an e-CUSUM. Under the null, the mean of several takes on average at least T
+//! observations to reach a threshold T (Shin, Ramdas and Rinaldo, "E-detectors: a nonparametric
+//! framework for sequential change detection", 2022). Observations need not be independent,
+//! provided that each one's conditional probability is within the tolerance.
 
 use threat::Timestamp;
 
-/// Bets on rates that lie so far from the tolerated one to 1.
+/// The alternative rates, as fractions of the way from the tolerated rate to 1.
 const STEPS: [f64; 4] = [0.03, 0.12, 0.4, 0.95];
 
-/// The tolerated rate never nears 1 so much that nothing could exceed it, nor 0.
+/// Bounds on the tolerated rate. They keep it above 0 and far enough below 1 to be exceeded.
 const TOLERATED: (f64, f64) = (1e-4, 0.98);
 
-/// Cases before anything is told: a change that a person is to look into is no handful.
+/// Minimum number of violations for an alarm. A handful is not worth investigating.
 pub(super) const CASES: u32 = 20;
 
-/// Entities that have to show a change, where there are as many: one that scans, floods or is
-/// broken is no trouble of the source.
+/// Number of entities that must show a change, if the source has that many. One scanning, flooding
+/// or broken host is not a problem with the source.
 pub(super) const BREADTH: usize = 8;
 
-/// Observations after which it is asked whether a told change is over: at 5% of cases where 1% are
-/// tolerated, one time in a hundred thousand has so few by chance.
+/// Number of observations between recovery checks. With a true rate of 5% and a tolerance of 1%, a
+/// false recovery has a probability of 1e-5.
 const HEALED: u32 = 400;
 
 #[derive(Clone, Debug)]
 struct Bet {
-    /// What a case pays, and what its absence costs.
+    /// Payoff factors for a violation and for any other observation.
     case: f64,
     other: f64,
     wealth: f64,
     stretch: Stretch,
 }
 
-/// Observations since something began.
+/// The observations since a bet last restarted.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Stretch {
-    /// Time of the first case.
+    /// Time of the first violation.
     pub since: Timestamp,
-    /// Observations.
+    /// Number of observations.
     pub seen: u64,
-    /// Cases among them.
+    /// Number of violations.
     pub cases: u64,
 }
 
-/// What an observation led to.
+/// The outcome of one observation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Outcome {
-    /// Nothing.
+    /// No alarm.
     Quiet,
-    /// The rate is too high.
+    /// The rate has become too high.
     Told(Stretch),
-    /// It still is, or may be.
+    /// The alarm continues.
     Lasts,
-    /// It is tolerable again.
+    /// The rate is within tolerance again.
     Healed,
 }
 
-/// Watches a rate.
+/// A change detector for a violation rate.
 #[derive(Clone, Debug)]
 pub(super) struct Rate {
     bets: Vec<Bet>,
     tolerated: f64,
     threshold: f64,
     breadth: usize,
-    /// A bet is not broke.
+    /// Whether any bet is above its initial wealth.
     active: bool,
-    /// Who the cases of the stretch were, up to `breadth`.
+    /// The distinct entities with violations in the current run, up to `breadth`.
     who: Vec<u64>,
     told: bool,
     healing: (u32, u32),
 }
 
 impl Rate {
-    /// A watch that tolerates a rate and tells by mistake once in `threshold` observations.
+    /// Creates a detector for rates above `tolerated`, with one false alarm per `threshold`
+    /// observations on average.
     pub fn new(tolerated: f64, threshold: f64, breadth: usize) -> Self {
         let p = tolerated.clamp(TOLERATED.0, TOLERATED.1);
         Self::with(p, STEPS.map(|step| p + (1.0 - p) * step).to_vec(), threshold, breadth)
     }
 
-    /// The same, where only a rate of 1 is to be told.
+    /// Like `new`, but detects only a rate of 1.
     pub fn always(tolerated: f64, threshold: f64, breadth: usize) -> Self {
         Self::with(tolerated.clamp(TOLERATED.0, TOLERATED.1), vec![1.0], threshold, breadth)
     }
@@ -105,12 +106,12 @@ impl Rate {
         }
     }
 
-    /// Nothing speaks for a change at the moment.
+    /// Returns `true` if there is currently no evidence of a change.
     pub const fn calm(&self) -> bool {
         !self.active && !self.told
     }
 
-    /// Takes an observation. `credible` says whether a change may be told now.
+    /// Observes one record. An alarm is raised only if `reportable` is set.
     pub fn observe(&mut self, case: bool, who: u64, time: Timestamp, credible: bool) -> Outcome {
         if self.told {
             return self.heal(case);
@@ -140,7 +141,7 @@ impl Rate {
     }
 
     fn bet(&mut self, case: bool, time: Timestamp) {
-        // More wealth would only make it slower to see that all is well again.
+        // Cap the wealth, because any excess would only delay recovery.
         let most = self.threshold * self.bets.len() as f64;
         self.active = false;
         for bet in &mut self.bets {
@@ -179,7 +180,7 @@ impl Rate {
     }
 }
 
-/// With near certainty (99.7%, Poisson) no more than this share stands behind `cases` in `seen`.
+/// Returns a 99.7% Poisson upper bound on the rate behind `cases` out of `seen`.
 pub(super) fn at_most(cases: usize, seen: usize) -> f64 {
     let k = cases as f64;
     (k + 3.0 + 3.0 * (k + 1.0).sqrt()) / (seen as f64).max(1.0)
@@ -190,7 +191,8 @@ mod tests {
     use super::*;
     use threat::entropy::Rng;
 
-    /// Observations until it is told, at most `most`, while the true rate is `rate`.
+    /// Returns the number of observations until the first alarm, up to `limit`, at a true rate of
+    /// `rate`.
     fn first(rate: f64, tolerated: f64, threshold: f64, seed: u64, most: u64) -> Option<u64> {
         let (mut rng, mut watch) = (Rng::new(seed), Rate::new(tolerated, threshold, 1));
         (0..most).find(|&i| {
@@ -204,7 +206,7 @@ mod tests {
         for tolerated in [0.01, 0.05, 0.5] {
             let runs = 300;
             let told = (0..runs).filter(|&s| first(tolerated, tolerated, 1e4, s, 2_000).is_some());
-            // Within a fifth of the stated length no more than a fifth of the runs may tell.
+            // At most a fifth of the runs may alarm within a fifth of the run length.
             assert!(told.count() <= 60);
         }
     }

@@ -1,4 +1,4 @@
-//! What a source shows at its beginning, and the checks that follow from it.
+//! Collects a source's baseline and derives the checks from it.
 
 use super::check::{Check, What};
 use super::fields::{EXTRA, FIRST_EXTRA, Reading, Readings, TYPED, typed};
@@ -7,52 +7,54 @@ use super::{FALSE_ALARM_EVERY, REFERENCE};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::{Event, EventClass, Text};
 
-/// Kinds of records of a class that are told apart: protocols by connection states are 52. What a
-/// further kind lacks is not judged.
+/// Maximum number of record kinds per class. Flows have 52 combinations of protocol and state.
+/// Further kinds are not checked for missing fields.
 const KINDS: usize = 64;
 
-/// A kind has a field when so many of its records do.
+/// Fraction of a kind's records that must have a field for it to be required.
 const HAS: f64 = 0.98;
-/// A kind often has a field when so many of its records do.
+/// Fraction of a kind's records that must have a field for it to be frequent.
 const OFTEN: f64 = 0.1;
-/// Records that a kind needs before what it has and often has is judged.
+/// Minimum number of records of a kind for its required fields, and for its frequent fields, to be
+/// checked.
 const KIND_RECORDS: (u32, u32) = (20, 100);
 
-/// Shares of cases that are tolerated whatever the reference says: what a person would look into.
+/// Violation rates that are always tolerated, because lower rates are not worth investigating.
 const MISSING: f64 = 0.01;
 const OUTSIDE: f64 = 0.01;
 const VARIED: f64 = 0.02;
 const SHIFTED: f64 = 0.5;
 const REPLACED: f64 = 0.5;
 const BACKWARDS: f64 = 0.01;
-/// Of the chance that the next value equals this one: some 400 equal values in a row are told.
+/// Tolerated probability that a value repeats the previous one. About 400 equal values in a row
+/// raise an alarm.
 const CONSTANT: f64 = 0.95;
-/// Beyond so much of what the reference allows for.
+/// Multiple of the baseline's upper bound that is tolerated.
 const TIMES: f64 = 3.0;
-/// A field falls to so much of what its least such kind had before it is told to have vanished.
+/// A frequent field has vanished when its presence falls to this fraction of its lowest baseline
+/// rate.
 const VANISHED: f64 = 0.25;
 
-/// Different values that make a field's values be told apart one by one.
+/// Maximum cardinality at which a field's values are tracked individually.
 const FEW_VALUES: usize = 64;
-/// A field that mostly has one value is not told for having only that.
+/// A field whose top value exceeds this share is not checked for becoming constant.
 const MOSTLY_ONE: f64 = 0.9;
-/// Values that a field needs before its range and constancy are judged.
+/// Minimum number of values for a field's range and constancy to be checked.
 const VALUES: usize = 100;
 
-/// So many times beyond the extremes lies outside. What a few machines do changes by more, so that
-/// their sources are asked for more; and what most of their records hold is their behaviour, so
-/// that it is not watched at all.
+/// Multiple of the baseline extremes beyond which a value is out of range, for normal sources and
+/// for sources with few machines. The latter vary more, and are not checked for shifts at all.
 const BEYOND: (f64, f64) = (10.0, 1_000.0);
 
-/// Seconds behind that are never told: what `threat::limits` takes for late.
+/// Lag in seconds that is never reported. It matches the lateness limit.
 const BEHIND: f64 = threat::limits::LATE_SECONDS;
 
-/// How a kind of records looks.
+/// The field presence pattern of a record kind.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Shape {
-    /// Fields that it has.
+    /// Mask of the required fields.
     pub has: u64,
-    /// Fields that it often has.
+    /// Mask of the frequent fields.
     pub often: u64,
 }
 
@@ -62,7 +64,7 @@ struct Kind {
     present: [u32; FIRST_EXTRA + EXTRA],
 }
 
-/// The first observations of a class.
+/// The baseline observations of one class.
 #[derive(Clone, Debug)]
 pub(super) struct Reference {
     class: EventClass,
@@ -76,10 +78,11 @@ pub(super) struct Reference {
     names: Vec<Text>,
 }
 
-/// What comes of a reference.
+/// The shapes and checks derived from a baseline.
 pub(super) struct Learnt {
     pub shapes: Vec<(u64, Shape)>,
-    /// What a record of an unknown kind has: what makes a kind, of which something may be gone.
+    /// The shape assumed for an unknown kind: only the kind-determining fields, one of which may be
+    /// missing.
     pub other: Shape,
     pub checks: Vec<Check>,
     pub names: Vec<Text>,
@@ -103,7 +106,7 @@ impl Kind {
         f64::from(self.present[bit]) / f64::from(self.records.max(1))
     }
 
-    /// Which fields it has and often has, by their shares.
+    /// Derives the required and frequent fields from their presence rates.
     fn shape(&self) -> Shape {
         let mut shape = Shape::default();
         for bit in 0..FIRST_EXTRA + EXTRA {
@@ -119,7 +122,6 @@ impl Kind {
 }
 
 impl Reference {
-    /// Of nothing.
     pub fn new(class: EventClass) -> Self {
         Self {
             class,
@@ -134,7 +136,7 @@ impl Reference {
         }
     }
 
-    /// Takes an observation, `behind` seconds behind the latest.
+    /// Adds an observation that lags the latest time by `behind` seconds.
     pub fn add(&mut self, event: &Event, entity: u64, behind: f64) {
         for (name, _) in &event.extra {
             if self.names.len() < EXTRA && !self.names.contains(name) {
@@ -157,22 +159,22 @@ impl Reference {
         self.entities.insert(entity);
     }
 
-    /// Enough was seen.
+    /// Returns `true` once the baseline has enough observations.
     pub const fn complete(&self) -> bool {
         self.records >= REFERENCE
     }
 
-    /// Entities that have to show a change.
+    /// Returns the number of entities that must show a change.
     fn breadth(&self) -> usize {
         (self.entities.len() / 3).clamp(1, BREADTH)
     }
 
-    /// Few machines: what they do and what their source does cannot be told apart.
+    /// Returns `true` if there are too few machines to separate their behaviour from the source's.
     fn few(&self) -> bool {
         self.entities.len() < BREADTH
     }
 
-    /// The checks. Their thresholds share the stated rate of false alarms (Bonferroni).
+    /// Derives the checks. Their thresholds share the false alarm rate (Bonferroni correction).
     pub fn learn(&self) -> Learnt {
         let shapes: Vec<(u64, Shape)> =
             self.kinds.iter().map(|(&k, s)| (k, self.shape(s))).collect();
@@ -207,8 +209,8 @@ impl Reference {
         }
     }
 
-    /// A kind's shape, in which fields that make the kind are as in all records: a record without
-    /// its protocol is of another kind.
+    /// Returns a kind's shape, taking the kind-determining fields from all records. A record that
+    /// lacks its protocol belongs to a different kind.
     fn shape(&self, kind: &Kind) -> Shape {
         let (mut shape, all) = (kind.shape(), self.all.shape());
         for bit in 0..TYPED {
@@ -222,8 +224,8 @@ impl Reference {
     }
 
     fn presence(&self, bit: usize, shapes: &[(u64, Shape)], whats: &mut Vec<(usize, What, f64)>) {
-        // Records, records without the field, and the least share with it, over the kinds in which
-        // it is judged.
+        // Over the kinds in which the field is checked, compute the record count, the count without
+        // the field, and the lowest presence rate.
         let over = |judged: fn(&Shape) -> u64| {
             let mut sum = (0, 0, 1.0f64);
             for (key, shape) in shapes {
@@ -262,12 +264,13 @@ impl Reference {
         let (low, high) = (all[0], all[all.len() - 1]);
         let times = if self.few() { BEYOND.1 } else { BEYOND.0 };
         let what = What::Outside {
-            // Below what was never negative there is only the negative.
+            // If the baseline has no negative values, only negative values are too low.
             limits: (low.min(0.0) * times, high.max(1.0) * times),
             seen: (low, high),
             now: (f64::INFINITY, f64::NEG_INFINITY),
         };
-        // Of exchangeable values one in n + 1 is the greatest, and one the least.
+        // Among exchangeable values, a new one is the maximum with probability 1/(n + 1), and
+        // likewise the minimum.
         whats.push((bit, what, (TIMES * 2.0 / (all.len() + 1) as f64).max(OUTSIDE)));
         if !self.few() {
             let edge = all.len() / 100;
@@ -295,7 +298,7 @@ impl Reference {
         }
         let named = matches!(values.first(), Some(Reading::Category(_)));
         if named && values.len() >= VALUES && counts.len() <= FEW_VALUES {
-            // Good and Turing: what was seen once is as frequent as what was never seen.
+            // Good-Turing: the frequency of singletons estimates the frequency of unseen values.
             let once = counts.values().filter(|&&n| n == 1).count();
             let tolerated = (TIMES * at_most(once, values.len())).max(VARIED);
             let known: Vec<u64> = counts.into_keys().collect();
@@ -305,7 +308,7 @@ impl Reference {
         }
     }
 
-    /// Checks of event time.
+    /// Adds the event time checks.
     fn course(&self, whats: &mut Vec<(usize, What, f64)>) {
         let limit = (self.behind * BEYOND.0).max(BEHIND);
         let what = What::Backwards { limit, usual: self.behind, most: 0.0 };
@@ -319,7 +322,7 @@ impl Reference {
     }
 }
 
-/// In place of a field's bit: how far a record lies behind.
+/// Pseudo field bit for a record's lag.
 pub(super) const BEHIND_BIT: usize = FIRST_EXTRA + EXTRA;
-/// In place of a field's bit: when it happened.
+/// Pseudo field bit for a record's timestamp.
 pub(super) const TIME_BIT: usize = BEHIND_BIT + 1;

@@ -1,11 +1,12 @@
-//! Planted changes are told, ordinary streams and one host's bursts are not.
+//! Tests that injected changes are reported, and that ordinary streams and single-host bursts are
+//! not.
 
 use super::*;
 use threat::entropy::Rng;
 use threat::event::{Body, ConnState, Dns, Endpoint, Flow, Origin, Protocol};
 use threat::{Event, Host, Text};
 
-/// Flows of `hosts` machines in an office: some fail, and then have no duration and no bytes.
+/// Generates flows from `hosts` office machines. Failed flows have no duration or byte counts.
 struct Office {
     rng: Rng,
     now: Timestamp,
@@ -53,7 +54,7 @@ fn feed(quality: &mut Quality, events: Vec<Event>) {
     quality.observe(&EventBatch { events, counts, ..EventBatch::default() });
 }
 
-/// Notes after `good` flows as they come, and `bad` ones through `corrupt`.
+/// Returns the issues after `good` clean flows and `bad` flows passed through `corrupt`.
 fn notes(
     seed: u64,
     (good, bad): (usize, usize),
@@ -78,7 +79,7 @@ fn flow(e: &mut Event) -> &mut Flow {
     }
 }
 
-/// The one note that is told, which is about `field`.
+/// Asserts that there is exactly one issue, about `field`, and returns its change.
 #[track_caller]
 fn only(notes: &[Note], field: &str) -> Change {
     assert_eq!(notes.len(), 1, "{notes:?}");
@@ -103,7 +104,7 @@ fn a_field_that_vanishes_is_told() {
     assert!((0.07..0.14).contains(&share), "{share}");
     let told = notes(3, AMOUNT, |_, e| flow(e).service = None);
     assert!(matches!(only(&told, "service"), Change::Vanished { .. }));
-    // Without it a record is of a kind never seen.
+    // Without its protocol, a record is of an unseen kind.
     let told = notes(5, AMOUNT, |_, e| flow(e).protocol = Protocol::Other);
     assert!(matches!(only(&told, "proto"), Change::Missing { .. }));
     let told = notes(4, AMOUNT, |_, e| e.extra.clear());
@@ -119,7 +120,7 @@ fn values_that_leave_their_range_are_told() {
     assert!(told.iter().all(|n| n.field.as_deref() == Some("duration")), "{told:?}");
     let far = |n: &Note| matches!(n.change, Change::Outside { now_high: Some(h), .. } if h > 1e4);
     assert!(told.iter().any(far), "{told:?}");
-    // Seconds that became hours stay within the extremes.
+    // Seconds converted to hours stay within the baseline extremes.
     let told = notes(2, AMOUNT, |_, e| {
         let f = flow(e);
         f.duration = f.duration.map(|d| d / 3_600.0);
@@ -147,7 +148,7 @@ fn one_value_and_too_many_are_told() {
     });
     let Change::Varied { before: 1, new } = only(&told, "service") else { panic!("{told:?}") };
     assert!((500..1_500).contains(&new), "{new}");
-    // Another spelling of as many words.
+    // A vocabulary of the same size with different spellings.
     let told = notes(4, AMOUNT, |_, e| {
         let f = flow(e);
         f.service = f.service.take().map(|_| Text::from("tls"));
@@ -227,15 +228,16 @@ fn a_change_that_ends_is_over() {
 
 #[test]
 fn ordinary_streams_are_rarely_told_of() {
-    // 40 streams of some 4,000 observations each: at one false alarm in a million, 0.16 are due.
+    // 40 streams of about 4,000 observations each: at one false alarm per million, 0.16 are
+    // expected.
     let told: Vec<Note> = (0..40).flat_map(|seed| notes(seed, (24_000, 0), |_, _| {})).collect();
     assert!(told.len() <= 1, "{told:?}");
 }
 
 #[test]
 fn a_burst_of_one_host_is_not_told() {
-    // Each is nothing that was ever seen: ports scanned without an answer by a protocol of which
-    // all else was answered, floods of one size, and a transfer of terabytes.
+    // Each burst is unlike the baseline: an unanswered scan with a new protocol, a flood of
+    // identical flows, and a transfer of terabytes.
     let bursts: [fn(u16) -> Flow; 3] = [
         |_| Flow { protocol: Protocol::Icmp, state: ConnState::S0, ..Flow::default() },
         |_| Flow {

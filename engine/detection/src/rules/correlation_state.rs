@@ -1,8 +1,8 @@
-//! State of correlations, by correlation and group, bounded.
+//! Bounded correlation state, keyed by correlation and group.
 //!
-//! Windows, group keys and conditions are rsigma's; the map around them is ours, since it must not
-//! grow with the traffic, must evict the same groups in every run (rsigma's own engine picks them
-//! in the order of a randomly seeded hash map), and must pass fired correlations on to those above.
+//! rsigma provides the windows, group keys and conditions. The surrounding map is custom because it
+//! must stay bounded, must evict deterministically (rsigma's engine evicts in the order of a
+//! randomly seeded hash map), and must feed fired correlations into higher-level ones.
 
 use crate::features::timelines::TIMELINES;
 use rsigma_eval::correlation::{WindowDecision, apply_window_open};
@@ -11,21 +11,22 @@ use rsigma_parser::{CorrelationType, WindowMode};
 use std::collections::BTreeMap;
 use threat::limits::LATE_SECONDS;
 
-/// Groups of all correlations together. A group takes some 200 bytes, so that a flood of sources
-/// holds some 15 MB; see `make_room` for which are evicted.
+/// Maximum number of groups across all correlations. At about 200 bytes per group, a flood of
+/// sources takes about 15 MB. See `evict_if_full` for the eviction policy.
 pub const CORRELATION_GROUPS: usize = 65_536;
 
-/// Window entries of all groups together (16 to 60 bytes each).
+/// Maximum number of window entries across all groups, at 16 to 60 bytes each.
 pub const CORRELATION_ENTRIES: usize = 500_000;
 
-/// Entries of one group, or of one rule in a temporal group: a condition is checked against all of
-/// them at every event. Counts over a higher threshold get room for that threshold.
+/// Default entry limit for one group, or for one rule in a temporal group. Every event checks the
+/// condition against all entries. Count correlations with a higher threshold get a limit that fits
+/// it.
 pub const GROUP_ENTRIES: usize = 1_024;
 
-/// Entries of one group at most, whatever its threshold.
+/// Hard entry limit for one group, regardless of its threshold.
 pub const GROUP_ENTRIES_MOST: usize = 65_536;
 
-/// What the bounds turned away so far.
+/// Counts of correlation state discarded to stay within the limits.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Turned {
     /// Groups evicted.
@@ -36,7 +37,7 @@ pub struct Turned {
     pub resets: u64,
 }
 
-/// A condition that holds.
+/// A satisfied correlation condition.
 #[derive(Debug, PartialEq)]
 pub struct Fired {
     /// The aggregated value.
@@ -49,21 +50,21 @@ pub struct Fired {
 #[derive(Debug)]
 struct Timeline {
     window: WindowState,
-    /// The latest event time, seconds.
+    /// The latest event time, in seconds.
     latest: i64,
-    /// Event time of its last alert, seconds.
+    /// Event time of the last alert, in seconds.
     alerted: Option<i64>,
 }
 
 #[derive(Debug, Default)]
 struct Group {
-    /// Newest first: events from a backfill or a wrong clock are counted apart from the others.
+    /// Newest first. Events from a backfill or a wrong clock are counted separately.
     timelines: Vec<Timeline>,
-    /// When it was last touched, in updates.
+    /// Value of the update counter when the group was last used.
     touched: u64,
 }
 
-/// Windows of all groups.
+/// The windows of all correlation groups.
 #[derive(Debug, Default)]
 pub struct States {
     groups: BTreeMap<(u16, Vec<Option<String>>), Group>,
@@ -72,7 +73,7 @@ pub struct States {
     turned: Turned,
 }
 
-/// Entries that a group of this correlation may hold.
+/// Returns the entry limit for a group of this correlation.
 pub fn group_entries(correlation: &CompiledCorrelation) -> usize {
     let highest = correlation.condition.predicates.iter().map(|p| p.1).fold(0.0, f64::max);
     match correlation.correlation_type {
@@ -80,29 +81,26 @@ pub fn group_entries(correlation: &CompiledCorrelation) -> usize {
             (highest as usize).saturating_add(1).clamp(GROUP_ENTRIES, GROUP_ENTRIES_MOST)
         }
         CorrelationType::ValueSum | CorrelationType::ValueAvg => 4 * GROUP_ENTRIES,
-        // These sort, or look at every rule's entries.
+        // These types sort their entries or scan those of every rule.
         _ => GROUP_ENTRIES,
     }
 }
 
 impl States {
-    /// Groups held.
     pub fn groups(&self) -> usize {
         self.groups.len()
     }
 
-    /// Entries held.
     pub const fn entries(&self) -> usize {
         self.entries
     }
 
-    /// What the bounds turned away.
     pub const fn turned(&self) -> Turned {
         self.turned
     }
 
-    /// Takes an event that `key` matched into the correlation at `place`; the answer if its
-    /// condition holds now and is not suppressed.
+    /// Adds an event matched by `key` to the correlation at `index`. Returns the result if the
+    /// condition now holds and is not suppressed.
     pub fn update(
         &mut self,
         place: u16,
@@ -111,7 +109,7 @@ impl States {
         event: &impl Event,
         secs: i64,
     ) -> Option<Fired> {
-        // As rsigma does, so that adding a time span cannot overflow.
+        // Clamp as rsigma does, so that adding a time span cannot overflow.
         let secs = secs.clamp(0, i64::MAX / 2);
         self.make_room();
         self.updates += 1;
@@ -125,9 +123,9 @@ impl States {
         fired.map(|value| Fired { value, group: group_key.to_pairs(&correlation.group_by) })
     }
 
-    /// When a bound is reached, evicts half of the groups of the correlations that hold most, so
-    /// that a flood into one rule leaves the others alone. Groups with a single entry go first, as
-    /// forged sources leave them, and then those untouched for longest.
+    /// If a limit is reached, evicts half the groups of the largest correlations, so that a flood
+    /// against one rule does not affect the others. Single-entry groups, which are typical of
+    /// forged sources, go first, then the least recently used.
     fn make_room(&mut self) {
         let by_entries = self.entries >= CORRELATION_ENTRIES;
         if self.groups.len() < CORRELATION_GROUPS && !by_entries {
@@ -199,7 +197,7 @@ impl Timeline {
         push(&mut self.window, correlation, key, event, secs);
         let room = group_entries(correlation);
         let cut = bound(&mut self.window, room);
-        // A count has room for its threshold, so it fires all the same.
+        // A count's limit exceeds its threshold, so dropping entries does not stop it from firing.
         let is_count =
             matches!(self.window, WindowState::EventCount { .. } | WindowState::ValueCount { .. });
         *dropped += if is_count && room < GROUP_ENTRIES_MOST { 0 } else { cut };
@@ -231,7 +229,7 @@ fn push(
         }
         CorrelationType::ValueCount => {
             let Some(value) = distinct_value(event, fields) else { return };
-            // A value counts once; in a sliding window only its last sighting matters.
+            // Each value counts once, and a sliding window needs only its latest occurrence.
             if let WindowState::ValueCount { entries } = window
                 && correlation.window_mode == WindowMode::Sliding
             {
@@ -248,7 +246,7 @@ fn push(
     }
 }
 
-/// The values of all fields as one text; `None` when one is absent.
+/// Joins the values of `fields` into one string. Returns `None` if any is missing.
 fn distinct_value(event: &impl Event, fields: &[String]) -> Option<String> {
     let mut joined = String::new();
     for (i, field) in fields.iter().enumerate() {
@@ -271,8 +269,8 @@ fn check(window: &WindowState, correlation: &CompiledCorrelation) -> Option<f64>
     if let (WindowState::Temporal { rule_hits }, CorrelationType::TemporalOrdered) =
         (window, correlation_type)
     {
-        // rsigma's search goes back and forth over all hits when there is no order; the earliest
-        // hit that is late enough is always the right choice, which takes one pass.
+        // rsigma backtracks over all hits when no ordering exists. Greedily taking the earliest hit
+        // that is late enough is always correct and needs one pass.
         let mut from = i64::MIN;
         for reference in rule_refs {
             from = *rule_hits.get(reference)?.iter().find(|&&t| t >= from)?;
@@ -292,7 +290,7 @@ fn len(window: &WindowState) -> usize {
     }
 }
 
-/// Drops the oldest entries over `most`; how many.
+/// Drops the oldest entries beyond `limit` and returns their number.
 fn bound(window: &mut WindowState, most: usize) -> u64 {
     fn cut<T>(entries: &mut std::collections::VecDeque<T>, most: usize) -> u64 {
         let over = entries.len().saturating_sub(most);

@@ -1,9 +1,9 @@
-//! Correlations over several events: one [`Correlator`] a node, fed in the order of the batches.
+//! Multi-event correlation. Each node has one [`Correlator`], which is fed in batch order.
 //!
-//! A shard hands over a [`CorrelationInput`] per event that a correlated rule matched: the rules,
-//! the event's time and the few fields that those correlations group by or aggregate. It is small,
-//! owned and free of the event, so that inputs of all shards meet here and no group is ever split.
-//! Sigma's eight kinds work, and correlations of correlations.
+//! For each event that matches a correlated rule, the shard emits a [`CorrelationInput`] with the
+//! rules, the event time and the fields that the correlations group by or aggregate. The input is
+//! small and owned, so inputs from all shards can meet here and no group is ever split. All eight
+//! Sigma correlation types are supported, as are correlations of correlations.
 
 use super::correlation_state::{Fired, States};
 use super::hit::number;
@@ -18,27 +18,24 @@ use std::sync::Arc;
 use threat::entity::hash_bytes;
 use threat::{RuleHit, Text, Timestamp};
 
-/// Bytes of a text that is grouped by or counted; longer ones keep their start and a hash of the
-/// whole, so that a group's key stays small and different texts stay different.
+/// Maximum length of a string that is grouped by or counted. A longer string is replaced by its
+/// prefix and a hash, which keeps keys small and distinct.
 pub const FIELD_TEXT_BYTES: usize = 128;
 
-/// A value that a correlation reads.
+/// A scalar field value used by a correlation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum FieldValue {
-    /// Present without a value.
+    /// The field is present but has no value.
     Null,
-    /// True or false.
     Bool(bool),
-    /// A whole number.
     Int(i64),
-    /// A number.
     Float(f64),
-    /// Text, at most [`FIELD_TEXT_BYTES`] and a hash.
+    /// At most [`MAX_FIELD_TEXT_BYTES`], plus a hash if it was truncated.
     Text(Text),
 }
 
 impl FieldValue {
-    /// The value, if it is a single one.
+    /// Converts a scalar value. Returns `None` for arrays and maps.
     pub fn of(value: &EventValue<'_>) -> Option<Self> {
         Some(match value {
             EventValue::Null => Self::Null,
@@ -69,30 +66,29 @@ fn bounded(text: &str) -> Text {
     Text::from(format!("{start}#{:016x}", hash_bytes(text.as_bytes())))
 }
 
-/// What correlations need to know of one event; rules and fields by their place in the [`RuleSet`].
+/// The data that correlations need from one event. Rules and fields are indices into the
+/// [`RuleSet`].
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct CorrelationInput {
-    /// Event time.
     pub time: Timestamp,
-    /// Rules that matched, ascending.
+    /// The matching rules, ascending.
     pub rules: Vec<u32>,
-    /// Fields that their correlations read, as far as the event has them.
+    /// The fields that their correlations read, if the event has them.
     pub fields: Vec<(u32, FieldValue)>,
-    /// The same for the shipped rules about the hosts of a system, where these are a set of their
-    /// own.
+    /// The input for the built-in host rules of one operating system, if those form a separate set.
     pub hosts: Option<(usize, Box<CorrelationInput>)>,
 }
 
 /// Counters and gauges of a [`Correlator`].
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct CorrelatorCounts {
-    /// Inputs taken.
+    /// Number of inputs received.
     pub inputs: u64,
-    /// Hits given out.
+    /// Number of hits emitted.
     pub hits: u64,
-    /// Groups held now.
+    /// Current number of groups.
     pub groups: usize,
-    /// Window entries held now.
+    /// Current number of window entries.
     pub entries: usize,
     /// Groups evicted because there were too many.
     pub evicted_groups: u64,
@@ -102,7 +98,7 @@ pub struct CorrelatorCounts {
     pub resets: u64,
 }
 
-/// The fields of an input, or of a correlation that fired, as an event for the rule engine.
+/// Presents the fields of an input or a fired correlation as an rsigma event.
 enum Fields<'a> {
     Input(&'a [Box<str>], &'a [(u32, FieldValue)]),
     Fired(&'a [(String, String)]),
@@ -140,19 +136,19 @@ impl rsigma_eval::Event for Fields<'_> {
 pub struct Correlator {
     correlations: Arc<[LoadedCorrelation]>,
     names: Arc<[Box<str>]>,
-    /// Correlations that count a rule, by the rule's place.
+    /// For each rule index, the correlations that refer to it.
     of_rule: BTreeMap<u32, Vec<u16>>,
-    /// Correlations that count a correlation, by its place.
+    /// For each correlation index, the correlations that refer to it.
     of_correlation: BTreeMap<u16, Vec<u16>>,
     states: States,
     inputs: u64,
     hits: u64,
-    /// Of the shipped rules about hosts, by system, from the first of its inputs on.
+    /// Correlators for the built-in host rules, per operating system. Each is created on first use.
     hosts: BTreeMap<usize, Correlator>,
 }
 
 impl Correlator {
-    /// Empty state for the correlations of `set`.
+    /// Creates an empty correlator for the correlations of `set`.
     pub fn new(set: &RuleSet) -> Self {
         let mut of_rule: BTreeMap<u32, Vec<u16>> = BTreeMap::new();
         let mut of_correlation: BTreeMap<u16, Vec<u16>> = BTreeMap::new();
@@ -181,7 +177,7 @@ impl Correlator {
         Self { correlations, names, of_rule, of_correlation, states, inputs: 0, hits: 0, hosts }
     }
 
-    /// Takes the next input; hits of the correlations whose conditions hold with it.
+    /// Processes the next input and returns the hits of the correlations that it satisfies.
     pub fn feed(&mut self, input: &CorrelationInput) -> Vec<RuleHit> {
         let mut hits = self.feed_own(input);
         if let Some((system, input)) = &input.hosts {
@@ -207,7 +203,7 @@ impl Correlator {
                 fired.extend(answer.map(|f| (place, f)));
             }
         }
-        // A correlation comes after those that it counts, so that this ends.
+        // Correlations are topologically sorted, so this loop terminates.
         let mut next = 0;
         while let Some((lower, answer)) = fired.get(next) {
             let group = answer.group.clone();
@@ -230,7 +226,6 @@ impl Correlator {
         hits
     }
 
-    /// Counters and gauges.
     pub fn counts(&self) -> CorrelatorCounts {
         let turned = self.states.turned();
         let own = CorrelatorCounts {

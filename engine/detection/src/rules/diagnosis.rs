@@ -1,7 +1,6 @@
-//! Why a rule matched a record, or did not: each of its parts is asked by itself.
+//! Explains why a rule did or did not match a record, by evaluating each of its parts separately.
 //!
-//! A part becomes a rule of its own for the rule engine, so that it holds here exactly when it
-//! holds there.
+//! Each part is compiled as its own rule, so the diagnosis always agrees with the rule engine.
 
 use super::event_view::EventView;
 use super::field::Field;
@@ -16,19 +15,19 @@ use rsigma_parser::{
 use serde::Serialize;
 use std::collections::BTreeMap;
 
-/// Values of an item that are named; lists of programs have hundreds.
+/// Maximum number of an item's values that are shown. Lists of programs can have hundreds.
 const VALUES: usize = 4;
 
-/// What a record of the right log source has before any field is looked at: one that is of another
-/// is closer only when nearly all else of it is right.
+/// Closeness bonus for a record from the right log source. A record from another source ranks
+/// higher only if nearly everything else matches.
 const SOURCE: f32 = 0.4;
 
-/// A rule, ready to be asked part by part.
+/// A rule prepared for part-by-part evaluation.
 #[derive(Debug)]
 pub struct Diagnosis {
     source: Source,
     router: Router,
-    /// As it is written.
+    /// The condition's source text.
     condition: String,
     conditions: Vec<ConditionExpr>,
     selections: BTreeMap<String, Part>,
@@ -41,50 +40,49 @@ enum Part {
     Item { field: Option<String>, asked: String, rule: Box<CompiledRule> },
 }
 
-/// What one record makes of a rule.
+/// The diagnosis of one rule against one record.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Told {
-    /// The log source that the rule asks for.
+    /// The log source that the rule requires.
     pub source: String,
-    /// What the record is of, in Sigma's words.
+    /// The record's log source, in Sigma terms.
     pub record_source: String,
-    /// Whether that is the same.
+    /// Whether the two log sources match.
     pub source_holds: bool,
-    /// The rule's selections by name, with their items.
+    /// The rule's named selections.
     pub selections: Vec<Selection>,
-    /// The condition as it is written.
+    /// The condition's source text.
     pub condition: String,
-    /// Why it does not hold; empty when it does.
+    /// The reasons why the condition fails. Empty if it holds.
     pub because: Vec<String>,
 }
 
-/// A named selection and the record.
+/// The result of one named selection.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Selection {
-    /// Its name in the condition.
     pub name: String,
-    /// Whether the record meets it.
+    /// Whether the record matches the selection.
     pub holds: bool,
-    /// Its items. Of alternatives only the closest is told.
+    /// The selection's items. Only the closest of several alternatives is included.
     pub items: Vec<Item>,
 }
 
-/// What is asked for, and what there is.
+/// The result of one detection item: the expected and the actual value.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Item {
-    /// Field, modifiers and values as in the rule.
+    /// The field, modifiers and values, as written in the rule.
     pub asked: String,
-    /// The field, unless the whole record is searched.
+    /// The field name, or `None` for a keyword search.
     pub field: Option<String>,
     /// The record's value, if it has the field.
     pub value: Option<String>,
-    /// Whether the one is what the other asks for.
+    /// Whether the value matches.
     pub holds: bool,
 }
 
 impl Diagnosis {
-    /// Of the rule with this id or title in a rule file; `None` if it is not there or does not
-    /// load.
+    /// Prepares the rule with the given ID or title from a rule file. Returns `None` if it is
+    /// missing or fails to load.
     pub fn of(yaml: &str, rule: &str) -> Option<Self> {
         let named = |r: &SigmaRule| r.id.as_deref() == Some(rule) || r.title == rule;
         let rule = parse_sigma_yaml(yaml).ok()?.rules.into_iter().find(named)?;
@@ -101,12 +99,12 @@ impl Diagnosis {
         })
     }
 
-    /// Whether the record is of the log source that the rule asks for.
+    /// Returns `true` if the record is from the rule's log source.
     pub fn is_of_source(&self, view: &EventView<'_>) -> bool {
         !self.router.route(view.event()).is_empty()
     }
 
-    /// How much of the rule holds, to find the record that comes closest.
+    /// Scores how nearly the record matches, for finding the closest record.
     pub fn closeness(&self, view: &EventView<'_>) -> f32 {
         let held: BTreeMap<&str, f32> =
             self.selections.iter().map(|(name, part)| (name.as_str(), part.held(view))).collect();
@@ -114,7 +112,7 @@ impl Diagnosis {
         if self.is_of_source(view) { best + SOURCE } else { best }
     }
 
-    /// What there is to say about one record.
+    /// Diagnoses the rule against one record.
     pub fn tell(&self, view: &EventView<'_>) -> Told {
         let mut held = BTreeMap::new();
         let mut selections = Vec::new();
@@ -171,7 +169,7 @@ impl Part {
         parts.iter().map(|part| Self::of(rule, part)).collect()
     }
 
-    /// A rule that asks for this alone.
+    /// Compiles a rule that contains only `detection`.
     fn item(
         rule: &SigmaRule,
         detection: Detection,
@@ -185,7 +183,7 @@ impl Part {
         Some(Self::Item { field, asked, rule: Box::new(compile_rule(&alone).ok()?) })
     }
 
-    /// The share of it that holds; 1 is all.
+    /// Returns the fraction of this part that matches, from 0 to 1.
     fn held(&self, view: &EventView<'_>) -> f32 {
         match self {
             Self::Item { rule, .. } => f32::from(evaluate_rule(rule, view).is_some()),
@@ -216,13 +214,13 @@ impl Part {
     }
 }
 
-/// A value as text; a single one without quotes.
+/// Formats a value, without quotes if it is a scalar.
 fn shown(value: &EventValue<'_>) -> String {
     let text = value.as_str().map(|text| text.into_owned());
     cut(&text.unwrap_or_else(|| value.to_json().to_string())).into()
 }
 
-/// Names of the fields that a record has, as rules can ask for them.
+/// Returns the names of the record's fields, as rules refer to them.
 pub fn fields(view: &EventView<'_>) -> Vec<String> {
     let serde_json::Value::Object(fields) = view.to_json() else { return Vec::new() };
     fields.into_iter().map(|(name, _)| name).collect()
@@ -261,7 +259,7 @@ fn selected<'h>(held: &'h BTreeMap<&str, f32>, pattern: &SelectorPattern) -> Vec
     chosen.map(|(name, share)| (*name, *share)).collect()
 }
 
-/// The share of a condition that holds; 1 is all.
+/// Returns the fraction of `condition` that matches, from 0 to 1.
 fn held_of(condition: &ConditionExpr, held: &BTreeMap<&str, f32>) -> f32 {
     match condition {
         ConditionExpr::Identifier(name) => held.get(name.as_str()).copied().unwrap_or_default(),
@@ -285,7 +283,7 @@ fn held_of(condition: &ConditionExpr, held: &BTreeMap<&str, f32>) -> f32 {
     }
 }
 
-/// What keeps a condition from holding.
+/// Collects the reasons why `condition` fails.
 fn blame(condition: &ConditionExpr, held: &BTreeMap<&str, f32>, because: &mut Vec<String>) {
     if held_of(condition, held) >= 1.0 {
         return;

@@ -1,8 +1,8 @@
-//! An event as rules see it: typed fields under every common name, untyped ones under their own,
-//! `window.*` numbers, and the raw record for keyword search.
+//! Exposes an event to rules: typed fields under all common aliases, untyped fields under their own
+//! names, `window.*` values, and the raw record for keyword search.
 //!
-//! A lookup allocates nothing for scalars: text is borrowed, addresses are written once into a
-//! buffer of the view. Lists (`answers`, untyped lists and maps) cost a vector when a rule asks for
+//! Scalar lookups do not allocate: strings are borrowed, and addresses are formatted once into an
+//! inline buffer. Lists (`answers`, untyped lists and maps) allocate a vector when a rule reads
 //! them.
 
 use super::field::{Field, Typed};
@@ -16,13 +16,13 @@ use std::fmt::Write;
 use threat::event::Value;
 use threat::{Endpoint, Event, Host, Text};
 
-/// Bytes of the longest text of an IPv6 address (RFC 4291, with an embedded IPv4 address).
+/// Maximum length of an IPv6 address as text (RFC 4291, with an embedded IPv4 address).
 const ADDRESS_TEXT: usize = 45;
 
-/// Deepest untyped nesting that keyword search walks; the parsers bound it lower.
+/// Maximum nesting depth for keyword search. The parsers enforce a lower limit.
 const VALUE_DEPTH: usize = 32;
 
-/// An address as text, without an allocation.
+/// An address formatted into an inline buffer.
 #[derive(Clone, Debug)]
 struct AddressText {
     bytes: [u8; ADDRESS_TEXT],
@@ -32,7 +32,7 @@ struct AddressText {
 impl AddressText {
     fn of(address: std::net::IpAddr) -> Self {
         let mut text = Self { bytes: [0; ADDRESS_TEXT], len: 0 };
-        // An address is never longer than the buffer, so that writing cannot fail.
+        // The buffer fits any address, so writing cannot fail.
         let _ = write!(text, "{address}");
         text
     }
@@ -64,23 +64,22 @@ pub struct EventView<'a> {
 }
 
 impl<'a> EventView<'a> {
-    /// A view of `event` with its window fields and its raw record (empty where it is not at hand).
+    /// Creates a view of `event` with its window values and raw record. `raw` is empty if
+    /// unavailable.
     pub const fn new(event: &'a Event, window: &'a WindowValues, raw: &'a [u8]) -> Self {
         let (src, dst) = (OnceCell::new(), OnceCell::new());
         Self { event, window, raw, src, dst, spaces: OnceCell::new(), texts: OnceCell::new() }
     }
 
-    /// The event.
     pub const fn event(&self) -> &'a Event {
         self.event
     }
 
-    /// Its window fields.
     pub const fn windows(&self) -> &'a WindowValues {
         self.window
     }
 
-    /// The raw record as far as it is text: up to the first byte that is not UTF-8.
+    /// Returns the raw record up to its first invalid UTF-8 byte.
     pub fn raw_text(&self) -> &'a str {
         match std::str::from_utf8(self.raw) {
             Ok(text) => text,
@@ -88,23 +87,22 @@ impl<'a> EventView<'a> {
         }
     }
 
-    /// The source's address or name.
+    /// Returns the source's address or name.
     pub(super) fn src_text(&self) -> Option<EventValue<'_>> {
         host_text(self.event.src.as_ref(), &self.src)
     }
 
-    /// The destination's address or name.
+    /// Returns the destination's address or name.
     pub(super) fn dst_text(&self) -> Option<EventValue<'_>> {
         host_text(self.event.dst.as_ref(), &self.dst)
     }
 
-    /// The value of a window field.
     #[inline]
     pub fn window(&self, field: super::WindowField) -> f32 {
         self.window.get(field)
     }
 
-    /// The value of a field that was parsed before; `path` is its name, for untyped ones.
+    /// Returns the value of a pre-parsed field. `path` is its name, used for untyped lookups.
     pub fn value(&self, field: Field, path: &str) -> Option<EventValue<'_>> {
         match field {
             Field::Window(w) => Some(EventValue::Float(f64::from(self.window.get(w)))),
@@ -118,7 +116,7 @@ impl<'a> EventView<'a> {
         }
     }
 
-    /// An untyped field by its name, or by what its log calls it.
+    /// Looks up an untyped field by its name or by a log-specific alias.
     fn other(&self, path: &str) -> Option<EventValue<'_>> {
         let extra = &self.event.extra;
         let known = renamed(path);
@@ -130,7 +128,7 @@ impl<'a> EventView<'a> {
         found.map(borrowed)
     }
 
-    /// Names of its fields may have spaces, which Sigma leaves out.
+    /// Returns `true` if this is a Windows event with spaces in its field names, which Sigma omits.
     fn has_spaces(&self) -> bool {
         let event = self.event;
         let any = || event.extra.iter().any(|(name, _)| name.contains(' '));
@@ -159,7 +157,7 @@ fn host_text<'v>(
     Some(EventValue::Str(Cow::Borrowed(text)))
 }
 
-/// An untyped field by exact name, else by descending into maps at the dots.
+/// Looks up an untyped field by exact name, or else by descending into maps at the dots.
 fn untyped<'v, K: AsRef<str>>(fields: &'v [(K, Value)], path: &str) -> Option<&'v Value> {
     if let Some((_, value)) = fields.iter().find(|(name, _)| name.as_ref() == path) {
         return Some(value);
@@ -170,7 +168,7 @@ fn untyped<'v, K: AsRef<str>>(fields: &'v [(K, Value)], path: &str) -> Option<&'
     })
 }
 
-/// A field of Windows whose name has spaces, which Sigma leaves out: `Threat Name`.
+/// Looks up a Windows field whose name has spaces that Sigma omits, such as `Threat Name`.
 fn unspaced<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<&'v Value> {
     let same = |name: &str| {
         name.len() > path.len() && name.bytes().filter(|b| *b != b' ').eq(path.bytes())
@@ -178,7 +176,7 @@ fn unspaced<'v>(fields: &'v [(Text, Value)], path: &str) -> Option<&'v Value> {
     fields.iter().find(|(name, _)| same(name)).map(|(_, value)| value)
 }
 
-/// Our value as the rule engine's, borrowing all text.
+/// Converts a value to the rule engine's type, borrowing all strings.
 fn borrowed(value: &Value) -> EventValue<'_> {
     match value {
         Value::Null => EventValue::Null,
@@ -193,7 +191,7 @@ fn borrowed(value: &Value) -> EventValue<'_> {
     }
 }
 
-/// Whether any text in `value` satisfies `pred`; visits every text until one does.
+/// Returns `true` if any string in `value` satisfies `pred`, stopping at the first.
 fn any_text<'v>(value: &'v Value, depth: usize, pred: &mut dyn FnMut(&'v str) -> bool) -> bool {
     match value {
         Value::Text(t) => pred(t.as_str()),
@@ -317,7 +315,7 @@ mod tests {
         let mut event = Event::new(Timestamp::default(), Origin::new("linux", "sshd"), body);
         event.extra.push(("NewProcessName".into(), Value::Text("C:\\a.exe".into())));
         let window = WindowValues::default();
-        // The record ends in a byte that is not text.
+        // The record ends in a byte that is not valid UTF-8.
         let view = EventView::new(&event, &window, b"Failed password\xff");
         assert_eq!(text(view.get_field("status")), "failure");
         assert_eq!(text(view.get_field("auth_success")), "false");

@@ -1,9 +1,8 @@
-//! Field names of the common schemas and the typed field of an event that each means.
+//! Resolves field names from the common schemas to an event's typed fields.
 //!
-//! Zeek, Suricata EVE, OCSF, ECS and Sigma's generic taxonomies name the same things differently; a
-//! rule may use any of them. Names are resolved once, when a rule is loaded ([`Field::parse`]).
-//! What has no typed place is looked up in the event's untyped fields by its exact name; that, and
-//! how a value is fetched, is in `event_view`.
+//! Zeek, Suricata EVE, OCSF, ECS and Sigma's generic taxonomies use different names for the same
+//! data, and a rule may use any of them. Names are resolved once, at load time ([`Field::parse`]).
+//! Other names are looked up in the event's untyped fields. Value lookup is in `event_view`.
 
 use super::field_names::{KEPT, NAMES};
 use super::window_fields::{WINDOW_PREFIX, WindowField};
@@ -14,11 +13,9 @@ use super::window_fields::{WINDOW_PREFIX, WindowField};
 pub enum Typed {
     /// The source's address or name.
     SrcHost,
-    /// The source's port.
     SrcPort,
     /// The destination's address or name.
     DstHost,
-    /// The destination's port.
     DstPort,
     /// Transport protocol, lower case.
     Protocol,
@@ -26,7 +23,7 @@ pub enum Typed {
     Service,
     /// Zeek's connection state.
     ConnState,
-    /// Seconds of a flow.
+    /// Flow duration in seconds.
     Duration,
     /// Payload bytes from the originator.
     OrigBytes,
@@ -40,27 +37,25 @@ pub enum Typed {
     OrigIpBytes,
     /// Wire bytes from the responder.
     RespIpBytes,
-    /// Bytes that the sensor missed.
+    /// Bytes missed by the sensor.
     MissedBytes,
     /// Zeek's history letters.
     History,
-    /// The originator is inside, as the sensor says.
+    /// Whether the sensor considers the originator local.
     LocalOrig,
-    /// The responder is inside, as the sensor says.
+    /// Whether the sensor considers the responder local.
     LocalResp,
-    /// The DNS name asked for.
+    /// The queried DNS name.
     Query,
-    /// DNS record type.
     QueryType,
-    /// DNS answer code.
+    /// DNS response code.
     ResponseCode,
-    /// DNS answers, a list.
+    /// List of DNS answers.
     Answers,
-    /// Seconds from DNS query to answer.
+    /// DNS round-trip time in seconds.
     RoundTrip,
-    /// The DNS server refused.
+    /// Whether the DNS server rejected the query.
     Rejected,
-    /// HTTP method.
     Method,
     /// HTTP host header.
     HttpHost,
@@ -70,71 +65,58 @@ pub enum Typed {
     UriStem,
     /// HTTP query after the question mark.
     UriQuery,
-    /// HTTP referrer.
     Referrer,
-    /// HTTP user agent.
     UserAgent,
-    /// HTTP status.
     HttpStatus,
-    /// HTTP body bytes sent.
+    /// HTTP request body size in bytes.
     RequestBytes,
-    /// HTTP body bytes answered.
+    /// HTTP response body size in bytes.
     ResponseBytes,
-    /// Media type of an HTTP answer or a file.
+    /// Media type of an HTTP response or a file.
     Mime,
-    /// TLS version.
     TlsVersion,
-    /// TLS cipher suite.
     Cipher,
-    /// TLS server name.
     ServerName,
-    /// TLS handshake completed.
     Established,
-    /// TLS session resumed.
     Resumed,
-    /// JA3 of the client.
+    /// The client's JA3 fingerprint.
     Ja3,
-    /// Certificate subject.
     Subject,
-    /// Certificate issuer.
     Issuer,
-    /// How the certificate chain validated.
+    /// Result of certificate chain validation.
     Validation,
-    /// True, false, or absent when not told.
+    /// Whether authentication succeeded. Absent if the outcome is unknown.
     AuthSuccess,
-    /// `success` or `failure` of an authentication.
+    /// Authentication outcome: `success` or `failure`.
     Status,
-    /// How was authenticated.
+    /// Authentication method.
     AuthMethod,
-    /// The account does not exist.
+    /// Whether the account does not exist.
     InvalidUser,
-    /// Attempts that the record stands for.
+    /// Number of attempts that the record represents.
     Attempts,
     /// `logon`, `logoff` or `switch`.
     Activity,
-    /// Client software.
     Client,
-    /// Server software.
     Server,
     /// Signature or notice name.
     FindingName,
     /// Classification of another product's alert.
     FindingCategory,
-    /// Signature id.
     FindingRuleId,
-    /// Suricata's scale, 1 worst: from ours where the record does not hold it.
+    /// Severity on Suricata's scale, where 1 is worst. Derived from the normalized severity if the
+    /// record has none.
     AlertSeverity,
     /// OCSF severity of another product's alert, 1 to 5.
     SeverityId,
-    /// OCSF caption of that severity, lower case not enforced.
+    /// OCSF caption of that severity, in any case.
     SeverityName,
-    /// A finding's message, else the whole record.
+    /// An alert's message, or else the whole record.
     Message,
-    /// What the product did.
+    /// The action that the product took.
     Action,
-    /// File name.
     FileName,
-    /// Bytes of the file.
+    /// File size in bytes.
     FileBytes,
     /// Protocol that carried the file.
     FileSource,
@@ -144,13 +126,13 @@ pub enum Typed {
     Sha1,
     /// SHA-256 in hex.
     Sha256,
-    /// Name of a protocol oddity.
+    /// Name of a protocol anomaly.
     OddityName,
-    /// More about it.
+    /// Details of a protocol anomaly.
     OddityDetail,
     /// The account.
     User,
-    /// The sensor's id of the record.
+    /// The sensor's record ID.
     Uid,
     /// Short name of the event class.
     Class,
@@ -158,18 +140,18 @@ pub enum Typed {
     ClassUid,
     /// Product that wrote the record.
     Product,
-    /// Log of the product.
+    /// The product's log name.
     LogService,
-    /// The source is an internal host.
+    /// Whether the source is an internal host.
     SrcInternal,
-    /// The destination is an internal host.
+    /// Whether the destination is an internal host.
     DstInternal,
     /// Event time, in milliseconds.
     Time,
 }
 
 impl Typed {
-    /// Every field with its plainest name, in which an event is written out.
+    /// Every field with its canonical name, which is used when an event is serialized.
     pub const CANONICAL: &[(Self, &str)] = &[
         (Self::SrcHost, "src_ip"),
         (Self::SrcPort, "src_port"),
@@ -251,23 +233,23 @@ impl Typed {
     ];
 }
 
-/// What a field name in a rule stands for.
+/// The meaning of a field name in a rule.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Field {
-    /// A number of the event's recent past.
+    /// A windowed aggregate over recent events.
     Window(WindowField),
-    /// A typed field, or an untyped one of that name where the event's kind has no such field.
+    /// A typed field. Falls back to the untyped field of that name if the event's class lacks it.
     Typed(Typed),
-    /// A typed field whose place holds less than the record may say under this very name.
+    /// A typed field that may be lossy, so an untyped field of the same name takes precedence.
     Kept(Typed),
     /// An untyped field.
     Other,
-    /// All texts of the event, one a line: where gates look for keywords.
+    /// All strings in the event, one per line. The prefilter searches this for keywords.
     Texts,
 }
 
 impl Field {
-    /// What `path` means. Never fails: an unknown name is an untyped field.
+    /// Resolves a field name. An unknown name is an untyped field.
     pub fn parse(path: &str) -> Self {
         if let Some(name) = path.strip_prefix(WINDOW_PREFIX) {
             return WindowField::parse(name).map_or(Self::Other, Self::Window);

@@ -1,10 +1,10 @@
-//! The dictionary of field names: Zeek, Suricata EVE, OCSF, ECS, Sigma's taxonomies, and our own.
+//! Field name aliases from Zeek, Suricata EVE, OCSF, ECS, Sigma's taxonomies and Watchfire.
 
 use super::field::Typed;
 
-/// Names under which a record may say more, or something else, than its typed place holds: a number
-/// beside its name, a protocol that we have no name for, the second of several hosts, a field of a
-/// product that we do not know. What it says under the very name comes first.
+/// Names for which the record's own value takes precedence over the typed field, because it may
+/// hold more or different data. Examples are a number beside its name, an unrecognized protocol,
+/// the second of several hosts, or a field from an unknown product.
 pub(super) const KEPT: &[&str] = &[
     "auth_attempts",
     "conn_state",
@@ -23,7 +23,7 @@ pub(super) const KEPT: &[&str] = &[
     "tx_hosts",
 ];
 
-/// Every name that has a typed place, sorted.
+/// Every name that maps to a typed field, sorted.
 pub(super) const NAMES: &[(&str, Typed)] = &[
     ("@timestamp", Typed::Time),
     ("SourceAddress", Typed::SrcHost),

@@ -1,9 +1,9 @@
-//! What is known of a rule's match on an event before the rule engine is asked.
+//! A conservative prefilter that rejects events before the rule engine runs.
 //!
-//! A gate is built from the parsed rule. Where it says that the rule does not match, that is
-//! certain; where it does not know, the engine decides. It allocates nothing, while the engine
-//! lower-cases text per comparison, and looks names up once. Of regular expressions a gate knows
-//! what each match has in it. Keywords, arrays and text that is not ASCII are left to the engine.
+//! A prefilter is built from the parsed rule. A rejection is always correct, and the engine decides
+//! everything else. The prefilter does not allocate and resolves each name once, whereas the engine
+//! lowercases text on every comparison. For regular expressions and keywords, it checks for
+//! required literals. Arrays and non-ASCII text are left to the engine.
 
 use super::field::Field;
 use super::index::{Looks, Place};
@@ -17,64 +17,55 @@ use rsigma_parser::{
 };
 use std::collections::HashMap;
 
-/// A condition, as far as it can be told.
+/// A conservative approximation of a rule's condition.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Gate {
-    /// Nothing is known.
+    /// The outcome is unknown.
     Pass,
-    /// All of these.
     All(Vec<Gate>),
-    /// At least one of these.
     Any(Vec<Gate>),
-    /// Not this.
     Not(Box<Gate>),
-    /// A check of one field.
     Test(Test),
 }
 
-/// A field and what is demanded of it.
+/// A check on one field.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Test {
     pub field: Field,
     pub path: Box<str>,
     pub check: Check,
-    /// All that the rule asks of the field; else the check has to hold, but is not all.
+    /// Whether the check is equivalent to the rule's condition on the field, and not merely
+    /// necessary.
     pub exact: bool,
-    /// Where an index answers it.
+    /// The test's position in the index, if it is indexed.
     pub place: Option<Place>,
 }
 
-/// What the value of a field must be. Text is in lower case, and compared without regard to the
-/// case of ASCII.
+/// A condition on a field's value. Strings are lowercase and are compared ignoring ASCII case.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) enum Check {
-    /// Anything, but there.
+    /// The field exists.
     Present,
-    /// This text.
     Equals(Box<str>),
-    /// Text with this start.
     StartsWith(Box<str>),
-    /// Text with this end.
     EndsWith(Box<str>),
-    /// Text with this in it.
     Contains(Box<str>),
-    /// A number of at least, or more than this.
+    /// A lower bound, for both `gte` and `gt`.
     AtLeast(f64),
-    /// A number of at most, or less than this.
+    /// An upper bound, for both `lte` and `lt`.
     AtMost(f64),
-    /// This number.
+    /// Numeric equality.
     Is(f64),
-    /// This truth value.
     Bool(bool),
 }
 
 impl Gate {
-    /// The gate of a rule: any of its conditions.
+    /// Builds the prefilter for the disjunction of a rule's conditions.
     pub fn of(rule: &Detections) -> Self {
         any(rule.conditions.iter().map(|c| of_condition(c, &rule.named)).collect())
     }
 
-    /// Whether the rule may match; `false` is certain.
+    /// Returns `false` only if the rule cannot match.
     pub fn admits(&self, looks: &Looks<'_, '_>) -> bool {
         match self {
             Self::Pass => true,
@@ -85,7 +76,7 @@ impl Gate {
         }
     }
 
-    /// A number of a window below which it admits nothing, if there is one.
+    /// Returns a window field and the minimum value that the prefilter requires of it, if any.
     pub fn floor(&self) -> Option<(WindowField, f64)> {
         match self {
             Self::Test(Test {
@@ -96,7 +87,7 @@ impl Gate {
         }
     }
 
-    /// Whether it holds for certain.
+    /// Returns `true` only if the condition certainly holds.
     fn holds(&self, looks: &Looks<'_, '_>) -> bool {
         match self {
             Self::Pass => false,
@@ -107,7 +98,7 @@ impl Gate {
         }
     }
 
-    /// Its tests of what events hold.
+    /// Collects the tests on event fields, excluding window fields.
     pub fn tests<'g>(&'g mut self, tests: &mut Vec<&'g mut Test>) {
         match self {
             Self::Pass | Self::Test(Test { field: Field::Window(_), .. }) => {}
@@ -117,7 +108,7 @@ impl Gate {
         }
     }
 
-    /// What is cheap to ask comes first.
+    /// Returns the relative evaluation cost, used to run cheap tests first.
     fn cost(&self) -> u32 {
         match self {
             Self::Pass => 0,
@@ -149,7 +140,7 @@ impl Test {
 }
 
 impl Check {
-    /// Whether it holds of a value, if that is known.
+    /// Evaluates the check on `value`. Returns `None` if the outcome is unknown.
     pub fn holds(&self, value: &EventValue<'_>) -> Option<bool> {
         match value {
             EventValue::Str(s) => self.holds_of_text(s),
@@ -165,7 +156,7 @@ impl Check {
         }
     }
 
-    /// Text patterns over numbers are rare: the engine decides.
+    /// String patterns on numbers are rare and are left to the engine.
     fn holds_of_number(&self, n: f64) -> Option<bool> {
         match self {
             Self::AtLeast(limit) => Some(n >= *limit),
@@ -177,7 +168,7 @@ impl Check {
     }
 
     fn holds_of_text(&self, text: &str) -> Option<bool> {
-        // Lower-casing can turn other letters into ASCII ones: such text is the engine's.
+        // Lowercasing can map non-ASCII letters to ASCII, so leave such text to the engine.
         let plain = |holds: fn(&[u8], &[u8]) -> bool, needle: &str| {
             text.is_ascii().then(|| holds(text.as_bytes(), needle.as_bytes()))
         };
@@ -208,7 +199,7 @@ fn contains(text: &[u8], part: &[u8]) -> bool {
         .any(|w| w[0].to_ascii_lowercase() == first && w.eq_ignore_ascii_case(part))
 }
 
-/// Several gates as one, cheapest first. None at all are left to the engine.
+/// Combines prefilters, cheapest first. An empty list defers to the engine.
 fn joined(mut gates: Vec<Gate>, join: fn(Vec<Gate>) -> Gate) -> Gate {
     gates.sort_by_key(Gate::cost);
     match gates.len() {
@@ -233,7 +224,7 @@ fn of_condition(expr: &ConditionExpr, named: &HashMap<String, Detection>) -> Gat
         ConditionExpr::Or(parts) => any(parts.iter().map(|p| of_condition(p, named)).collect()),
         ConditionExpr::Not(part) => Gate::Not(Box::new(of_condition(part, named))),
         ConditionExpr::Selector { quantifier, pattern } => {
-            // Sorted, so that equal rules get equal gates.
+            // Sort, so that equal rules get equal prefilters.
             let mut names: Vec<&String> =
                 named.keys().filter(|name| pattern.matches_detection_name(name)).collect();
             names.sort_unstable();
@@ -268,7 +259,7 @@ fn of_item(item: &DetectionItem) -> Gate {
         let there = item.values == [SigmaValue::Bool(true)];
         return if there { test(path, Check::Present) } else { Gate::Pass };
     }
-    // An absent field matches `null` and nothing else.
+    // A missing field matches only `null`.
     if item.values == [SigmaValue::Null] {
         return Gate::Pass;
     }
@@ -276,7 +267,7 @@ fn of_item(item: &DetectionItem) -> Gate {
     if item.field.has_modifier(Modifier::All) { all(gates) } else { any(gates) }
 }
 
-/// What is looked for in each text of an event has to be in all of them together.
+/// A keyword found in any one string must also occur in the concatenation of all strings.
 fn of_keyword(value: &SigmaValue, field: &FieldSpec) -> Gate {
     fn loose(gate: Gate) -> Gate {
         match gate {
@@ -287,7 +278,7 @@ fn of_keyword(value: &SigmaValue, field: &FieldSpec) -> Gate {
             _ => Gate::Pass,
         }
     }
-    // No field has this name.
+    // The empty path is not the name of any field.
     loose(of_value("", value, field))
 }
 
@@ -296,23 +287,23 @@ fn test(path: &str, check: Check) -> Gate {
     Gate::Test(Test { field, path: path.into(), check, exact: false, place: None })
 }
 
-/// A test that is all that a rule asks.
+/// Builds a test that is equivalent to the rule's condition.
 fn exact(path: &str, check: Check) -> Gate {
     let field = Field::parse(path);
     Gate::Test(Test { field, path: path.into(), check, exact: true, place: None })
 }
 
-/// Modifiers that write a value in another way.
+/// Modifiers that re-encode a value.
 const ENCODINGS: &[Modifier] =
     &[Modifier::Base64, Modifier::Base64Offset, Modifier::Utf16, Modifier::Utf16be, Modifier::Wide];
 
-/// Modifiers without which a value is compared as it is.
+/// Modifiers that change how a value is compared.
 const COMPARISONS: &[Modifier] = {
     use Modifier::{Cidr, Day, Expand, FieldRef, Hour, Minute, Month, Neq, Week, Year};
     &[Cidr, Day, Expand, FieldRef, Hour, Minute, Month, Neq, Week, Year]
 };
 
-/// What a value of a rule demands of the field's, which is there.
+/// Builds the prefilter for one rule value, assuming that the field is present.
 fn of_value(path: &str, value: &SigmaValue, field: &FieldSpec) -> Gate {
     let has = |modifier| field.has_modifier(modifier);
     let any_has = |modifiers: &[Modifier]| modifiers.iter().any(|m| has(*m));
@@ -355,7 +346,7 @@ fn lower(text: &str) -> Box<str> {
     text.to_lowercase().into()
 }
 
-/// The texts that the engine looks for in the place of an encoded value.
+/// Returns the strings that the engine searches for in place of an encoded value.
 fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
     fn texts(matcher: &CompiledMatcher) -> Option<Vec<String>> {
         match matcher {
@@ -378,7 +369,7 @@ fn encoded(value: &SigmaValue, field: &FieldSpec) -> Option<Vec<String>> {
     }
 }
 
-/// An option with the signs of ASCII that `windash` takes for a dash.
+/// Expands an option into its `windash` variants, using only the ASCII dashes.
 fn dashed(text: &str) -> Vec<String> {
     let (first, rest) = text.split_once('-').unwrap_or((text, ""));
     if first.len() == text.len() {
@@ -402,7 +393,7 @@ mod tests {
     use threat::event::{Http, Origin, Value};
     use threat::{Body, Event, Timestamp};
 
-    /// The last one stands for keywords.
+    /// The last entry selects keywords.
     const FIELDS: [&str; 6] = ["Image", "user_agent", "n", "window.pair.count", "flag", ""];
     const MODIFIERS: [&str; 15] = [
         "",
@@ -456,7 +447,7 @@ mod tests {
         for (name, part) in ["s", "t"].iter().zip(items.chunks(items.len().div_ceil(2))) {
             yaml += &format!("  {name}:\n");
             for (f, m, v) in part {
-                // A list of maps in one, a map in the other.
+                // Make one selection a list of maps and the other a map.
                 let lead = if *name == "s" { "    - " } else { "    " };
                 yaml += &format!("{lead}'{}{}': {}\n", FIELDS[*f], MODIFIERS[*m], VALUES[*v]);
             }
@@ -488,7 +479,7 @@ mod tests {
 
     proptest! {
         #![proptest_config(ProptestConfig::with_cases(20_000))]
-        /// A gate never keeps a rule from matching.
+        /// The prefilter must never reject an event that the rule matches.
         #[test]
         fn what_a_gate_refuses_cannot_match(
             items in prop::collection::vec((0..6usize, 0..15usize, 0..13usize), 2..6),
@@ -527,7 +518,7 @@ mod tests {
 
     #[test]
     fn gates_tell() {
-        // The window test comes first, whatever the rule's order.
+        // The window test comes first, regardless of its position in the rule.
         let yaml = "title: t\nlogsource: {category: x}\ndetection:\n  s:\n    Image: a\n    \
                     window.pair.count|gte: 5\n  condition: s\n";
         let parsed = rsigma_parser::parse_sigma_yaml(yaml).unwrap();

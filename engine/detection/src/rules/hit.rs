@@ -1,30 +1,31 @@
-//! Hits: what is known of a rule beforehand, and the fields that matched, bounded.
+//! Builds rule hits from a rule's static metadata and a bounded list of matched fields.
 
 use rsigma_eval::EvaluationResult;
 use rsigma_parser::Level;
 use serde_json::Value;
 use threat::{RuleHit, Severity, Text};
 
-/// Fields of a hit that are kept: a reader looks at a handful, and a hit is stored with a verdict.
+/// Maximum number of fields per hit. Readers look at only a few, and hits are stored with verdicts.
 pub const HIT_FIELDS: usize = 12;
 
-/// Characters of a matched value that are kept: enough for a command line's telling part.
+/// Maximum number of characters per matched value: enough for the significant part of a command
+/// line.
 pub const HIT_VALUE_CHARS: usize = 200;
 
-/// What every hit of a rule has in common.
+/// The metadata shared by all hits of a rule.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Template {
     pub id: Text,
     pub title: Text,
     pub severity: Severity,
     pub technique: Option<Text>,
-    /// Who wrote it, and under which licence, where it says so.
+    /// The rule's author and licence, if specified.
     pub credits: Vec<(Text, Text)>,
 }
 
 impl Template {
-    /// From a rule's own words; a rule without a level counts as informational (Sigma leaves it
-    /// open).
+    /// Creates a template from a rule's metadata. Sigma defines no default level, so a missing
+    /// level is informational.
     pub fn new(id: Option<&str>, title: &str, level: Option<Level>, tags: &[String]) -> Self {
         Self {
             id: id.unwrap_or(title).into(),
@@ -41,14 +42,14 @@ impl Template {
         }
     }
 
-    /// With the rule's author and licence.
+    /// Adds the rule's author and licence.
     pub fn credited(mut self, author: Option<&str>, license: Option<&str>) -> Self {
         let named = [("author", author), ("license", license)];
         self.credits = named.into_iter().filter_map(|(n, v)| Some((n.into(), cut(v?)))).collect();
         self
     }
 
-    /// A hit of this rule.
+    /// Creates a hit of this rule.
     pub fn hit(&self, mut fields: Vec<(Text, Text)>, correlation: bool) -> RuleHit {
         fields.truncate(HIT_FIELDS);
         RuleHit {
@@ -62,7 +63,7 @@ impl Template {
     }
 }
 
-/// The first `attack.tNNNN[.NNN]` tag, as `TNNNN[.NNN]`.
+/// Returns the first `attack.tNNNN[.NNN]` tag, as `TNNNN[.NNN]`.
 fn technique(tags: &[String]) -> Option<Text> {
     tags.iter().find_map(|tag| {
         let id = tag.strip_prefix("attack.t")?;
@@ -70,8 +71,8 @@ fn technique(tags: &[String]) -> Option<Text> {
     })
 }
 
-/// The fields that matched, sorted by name so that equal events give equal hits (the engine walks
-/// hash maps), each once.
+/// Returns the matched fields, deduplicated and sorted by name. The engine iterates hash maps, so
+/// sorting keeps hits deterministic.
 pub fn matched_fields(result: &EvaluationResult) -> Vec<(Text, Text)> {
     let Some(body) = result.as_detection() else { return Vec::new() };
     let mut fields: Vec<(Text, Text)> = body
@@ -95,13 +96,13 @@ fn shown(value: &Value) -> Text {
     }
 }
 
-/// At most three decimals, without trailing zeros.
+/// Formats a number with at most three decimals and no trailing zeros.
 pub fn number(f: f64) -> Text {
     let text = format!("{f:.3}");
     cut(text.trim_end_matches('0').trim_end_matches('.'))
 }
 
-/// At most [`HIT_VALUE_CHARS`] characters.
+/// Truncates `text` to [`MAX_HIT_VALUE_CHARS`] characters.
 pub fn cut(text: &str) -> Text {
     match text.char_indices().nth(HIT_VALUE_CHARS) {
         Some((end, _)) => text[..end].into(),

@@ -1,9 +1,9 @@
-//! Which rules of a log source can match an event at all.
+//! An index that finds the candidate rules for an event within one log source.
 //!
-//! Hundreds of rules look for texts in the same few fields of a process. An automaton reads each
-//! field once and says which of all their texts are in it. Of what a rule asks for, the index knows
-//! what is there most seldom: only rules that find theirs are asked further, by their [`Gate`],
-//! which knows the other texts from the automaton, too.
+//! Hundreds of rules search for strings in the same few process fields. One Aho-Corasick automaton
+//! per field finds all of those strings in a single pass. Each rule is indexed under its rarest
+//! required test, and only rules whose test fires run their [`Prefilter`]. The prefilter reuses the
+//! automaton's results for its other strings.
 
 use super::event_view::EventView;
 use super::field::Field;
@@ -14,53 +14,53 @@ use rsigma_eval::EventValue;
 use std::cell::OnceCell;
 use std::collections::BTreeMap;
 
-/// Texts of one log source below which gates alone are quicker.
+/// Below this number of patterns in a log source, the prefilters alone are faster than an index.
 pub(super) const FEW_TEXTS: usize = 64;
 
-/// Letters that lower case alone does not bring together as rules do: a long `s`, which expressions
-/// take for an `s`, and a sigma, which depends on what follows.
+/// Letters for which lowercasing differs from rule matching: the long `s`, which regular
+/// expressions treat as `s`, and sigma, whose lowercase form depends on context.
 const ODD_LETTERS: [char; 2] = ['\u{17f}', '\u{3a3}'];
 
-/// Texts of which most records of started programs and logons have some.
+/// Strings that occur in most process and logon records.
 const ORDINARY: &str = r"c:\windows\system32\cmd.exe /c microsoft corporation nt authority\system \
     security s-1-5-21- program files windows powershell https://";
 
-/// Where a test's field and text stand in the index of its log source.
+/// The position of a test's field and pattern in the index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Place {
     field: u16,
-    /// None for a test of something else than a text in it.
+    /// `None` if the test does not search for a string.
     text: Option<u32>,
 }
 
-/// The rules of a log source, by their place in it.
+/// The index over one log source's rules, which are identified by position.
 pub(super) struct Index {
     gates: Vec<Gate>,
-    /// Their [floors](Gate::floor) side by side: most rules about networks wait for a count, and
-    /// most events reach none.
+    /// The prefilters' [floors](Prefilter::floor), stored contiguously. Most network rules require
+    /// a minimum count that most events do not reach.
     floors: Vec<Option<(WindowField, f64)>>,
-    /// Empty where all rules are asked.
+    /// Empty if every rule is a candidate.
     fields: Vec<Asked>,
-    /// Rules that wait for nothing.
+    /// Rules that are always candidates.
     always: Places,
 }
 
-/// A field that rules ask for, and what they wait for in it.
+/// A field that rules test, with the rules that each of its values triggers.
 struct Asked {
     field: Field,
     path: Box<str>,
     texts: Option<AhoCorasick>,
-    /// Whether any rule waits for something here.
+    /// Whether any rule is triggered by this field.
     awaited: bool,
-    /// Rules by the text that they wait for.
+    /// Rules by trigger pattern.
     by_text: Vec<Vec<u32>>,
-    /// The same by whole number.
+    /// Rules by trigger integer.
     by_number: BTreeMap<i64, Vec<u32>>,
-    /// Rules that wait for the field alone.
+    /// Rules triggered by the field's presence.
     by_presence: Vec<u32>,
 }
 
-/// A bit for each.
+/// A set of indices, one bit each.
 type Places = Vec<u64>;
 
 fn set(places: &mut Places, all: &[u32]) {
@@ -75,7 +75,7 @@ fn each(places: &Places) -> impl Iterator<Item = usize> {
     })
 }
 
-/// A text that a test looks for, whatever else it asks of its place.
+/// Returns the string that a check searches for, regardless of anchoring.
 fn text(check: &Check) -> Option<&str> {
     match check {
         Check::Equals(text)
@@ -86,13 +86,14 @@ fn text(check: &Check) -> Option<&str> {
     }
 }
 
-/// The texts of a field by their place, and how many tests look for each.
+/// A field's patterns, each with its index and the number of tests that use it.
 type Texts = BTreeMap<Box<str>, (u32, u64)>;
 
-/// Fields by name: their place, what they are, and the texts that are looked for in them.
+/// The tested fields by name, each with its index, resolved field and patterns.
 type Names = BTreeMap<Box<str>, (u16, Field, Texts)>;
 
-/// How often a test may hold, in no unit: what many rules ask for is common, as are short texts.
+/// Estimates how often a test holds, on an arbitrary scale. Short strings and strings used by many
+/// rules are assumed to be common.
 fn frequency(test: &Test, names: &Names) -> u64 {
     match text(&test.check) {
         Some(text) => {
@@ -107,8 +108,8 @@ fn frequency(test: &Test, names: &Names) -> u64 {
     }
 }
 
-/// Tests of which one has to hold for a gate to admit an event, as seldom as can be; `None` if
-/// there are none.
+/// Returns the least frequent set of tests of which one must hold for the prefilter to pass, or
+/// `None` if there is no such set.
 fn rarest<'g>(gate: &'g Gate, often: &dyn Fn(&Test) -> u64) -> Option<(u64, Vec<&'g Test>)> {
     match gate {
         Gate::Pass | Gate::Not(_) | Gate::Test(Test { field: Field::Window(_), .. }) => None,
@@ -125,7 +126,8 @@ fn rarest<'g>(gate: &'g Gate, often: &dyn Fn(&Test) -> u64) -> Option<(u64, Vec<
 }
 
 impl Index {
-    /// Of rules with these gates; all are asked where their texts are `few`.
+    /// Builds an index over the prefilters. With fewer than `min_patterns` patterns, every rule is
+    /// a candidate.
     pub fn of(mut gates: Vec<Gate>, few: usize) -> Self {
         let mut always = vec![0; gates.len().div_ceil(64)];
         let floors = gates.iter().map(Gate::floor).collect();
@@ -165,7 +167,7 @@ impl Index {
         Self { gates, floors, fields, always }
     }
 
-    /// Calls `ask` with the rules that may match the event, in their order.
+    /// Calls `visit` for each rule that may match the event, in order.
     pub fn ask(&self, view: &EventView<'_>, ask: &mut dyn FnMut(usize)) {
         let looks = self.fields.iter().map(|_| OnceCell::new()).collect();
         let looks = Looks { view, fields: &self.fields, looks };
@@ -198,7 +200,8 @@ impl Asked {
         Self {
             field,
             path: path.into(),
-            // Without one, every text may be there, and the gates compare.
+            // Without an automaton, assume that every pattern may occur and let the prefilters
+            // compare.
             texts: automaton.ok().filter(|_| !texts.is_empty()),
             awaited: false,
             by_text: vec![Vec::new(); texts.len()],
@@ -207,7 +210,7 @@ impl Asked {
         }
     }
 
-    /// Has a rule wait for what a test looks for.
+    /// Registers `rule` under a test's trigger.
     fn wait(&mut self, rule: u32, text: Option<u32>, check: &Check) {
         self.awaited = true;
         match (text, check) {
@@ -219,7 +222,7 @@ impl Asked {
         }
     }
 
-    /// Adds the rules that wait for what an event has here.
+    /// Adds the rules triggered by the event's value for this field.
     fn find(&self, look: &Look<'_>, rules: &mut Places) {
         let Some(value) = &look.value else { return };
         set(rules, &self.by_presence);
@@ -243,7 +246,7 @@ impl Asked {
 
     fn look<'v>(&self, view: &'v EventView<'v>) -> Look<'v> {
         let value = view.value(self.field, &self.path);
-        // The rule engine reads numbers as texts, too.
+        // The rule engine also matches numbers as strings.
         let found = match (&self.texts, &value) {
             (Some(texts), Some(EventValue::Str(text))) => found(texts, text),
             (Some(texts), Some(EventValue::Int(n))) => found(texts, &n.to_string()),
@@ -254,7 +257,7 @@ impl Asked {
     }
 }
 
-/// The texts that are in another, if that can be told.
+/// Returns the patterns that occur in `text`, or `None` if that cannot be determined.
 fn found(texts: &AhoCorasick, text: &str) -> Option<Places> {
     let lower = (!text.is_ascii()).then(|| text.to_lowercase());
     if lower.is_some() && text.contains(ODD_LETTERS) {
@@ -270,7 +273,7 @@ fn found(texts: &AhoCorasick, text: &str) -> Option<Places> {
     Some(found)
 }
 
-/// What one event has in the fields of a log source; each is read when it is asked for first.
+/// One event's values for the indexed fields, each looked up on first use.
 pub(super) struct Looks<'i, 'v> {
     pub view: &'v EventView<'v>,
     fields: &'i [Asked],
@@ -279,7 +282,7 @@ pub(super) struct Looks<'i, 'v> {
 
 struct Look<'v> {
     value: Option<EventValue<'v>>,
-    /// The texts that are in it; `None` where that is not known.
+    /// The patterns that occur in the value, or `None` if unknown.
     found: Option<Places>,
 }
 
@@ -288,7 +291,7 @@ impl<'v> Looks<'_, 'v> {
         self.looks[field].get_or_init(|| self.fields[field].look(self.view))
     }
 
-    /// Whether a check holds of the field at its place, if that is known.
+    /// Evaluates `check` on the field at `slot`. Returns `None` if the outcome is unknown.
     pub fn holds(&self, place: Place, check: &Check) -> Option<bool> {
         let look = self.look(place.field.into());
         let Some(value) = &look.value else { return Some(false) };

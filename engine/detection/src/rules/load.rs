@@ -1,9 +1,8 @@
-//! From rule files to compiled rules: parsing, filters, and the order of correlations.
+//! Loads rule files: parses and compiles rules, applies filters and orders correlations.
 //!
-//! What is wrong is reported by file and rule and skipped; one bad rule never keeps the others from
-//! working.
-//! Correlations are put in an order in which each comes after those it refers to, and their
-//! references are resolved to places, whether a file names a rule by id, name or title.
+//! Invalid rules are reported by file and rule and then skipped, so one bad rule never disables the
+//! others. Correlations are sorted topologically, and their references by ID, name or title are
+//! resolved to indices.
 
 use super::hit::Template;
 use super::semantics::settle;
@@ -16,51 +15,49 @@ use rsigma_parser::{
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::OnceLock;
 
-/// Bytes of one rule file: the largest public files hold a few hundred rules in under 1 MB, and a
-/// parser must not be fed whatever lies in a folder.
+/// Maximum size of a rule file. The largest public files hold a few hundred rules in under 1 MB,
+/// and the parser must not be fed arbitrary files from a directory.
 pub const RULE_FILE_BYTES: usize = 4 << 20;
 
-/// Rules in a set: some ten times the public SigmaHQ corpus.
+/// Maximum number of rules in a set: about ten times the public SigmaHQ corpus.
 pub const RULES: usize = 30_000;
 
-/// Correlations in a set; every event that one counts is handed to one place.
+/// Maximum number of correlations in a set. All of their events go to a single correlator.
 pub const CORRELATIONS: usize = 4_096;
 
-/// Something in a rule file that cannot be used.
+/// A problem found in a rule file.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LoadProblem {
-    /// The file's name.
     pub file: String,
-    /// What is wrong, with the rule's title where it is known.
+    /// A description of the problem, with the rule's title if it is known.
     pub reason: String,
-    /// The rule is used all the same, without what is wrong.
+    /// Whether the rule was loaded anyway, without the invalid part.
     pub loaded: bool,
 }
 
-/// A rule that can be used.
+/// A successfully loaded rule.
 pub(super) struct LoadedRule {
-    /// As the engine reads it right.
+    /// The rule, normalized for the engine.
     pub rule: SigmaRule,
     compiled: OnceLock<Option<CompiledRule>>,
     pub template: Template,
     pub file: String,
-    /// Its hits are shown. A rule that only feeds correlations is silent, as Sigma's `generate`
-    /// asks for.
+    /// Whether the rule's hits are reported. A rule that only feeds correlations is silent,
+    /// following Sigma's `generate`.
     pub emits: bool,
-    /// Some correlation counts it.
+    /// Whether any correlation refers to the rule.
     pub feeds: bool,
 }
 
 impl LoadedRule {
-    /// For the rule engine. Expressions take the most of loading and hardly any rule is ever asked,
-    /// so that a shipped one is compiled when the first event gets past its gate.
+    /// Returns the compiled rule. Regular expressions dominate load time and few rules are ever
+    /// evaluated, so built-in rules are compiled when the first event passes their prefilter.
     pub fn compiled(&self) -> Option<&CompiledRule> {
         self.compiled.get_or_init(|| compile_rule(&self.rule).ok()).as_ref()
     }
 }
 
-/// A correlation that compiled. Its `rule_refs` are keys as of [`rule_key`] and
-/// [`correlation_key`].
+/// A compiled correlation. Its `rule_refs` are keys from [`rule_key`] and [`correlation_key`].
 #[derive(Debug)]
 pub(super) struct LoadedCorrelation {
     pub compiled: CompiledCorrelation,
@@ -69,26 +66,26 @@ pub(super) struct LoadedCorrelation {
     pub emits: bool,
 }
 
-/// Everything of a set of files.
+/// The result of loading a set of files.
 #[derive(Default)]
 pub(super) struct Loaded {
     pub rules: Vec<LoadedRule>,
-    /// Each after those that it refers to.
+    /// In topological order.
     pub correlations: Vec<LoadedCorrelation>,
     pub problems: Vec<LoadProblem>,
 }
 
-/// How correlations call the rule at a place.
+/// Returns the key by which correlations refer to the rule at `index`.
 pub(super) fn rule_key(place: usize) -> String {
     format!("r{place}")
 }
 
-/// How correlations call the correlation at a place.
+/// Returns the key by which correlations refer to the correlation at `index`.
 pub(super) fn correlation_key(place: usize) -> String {
     format!("c{place}")
 }
 
-/// Fields that a correlation reads of an event that `key` matched.
+/// Returns the fields that a correlation reads from an event matched by `key`.
 pub(super) fn fields_read<'c>(
     correlation: &'c CompiledCorrelation,
     key: &'c str,
@@ -111,7 +108,7 @@ impl Parsed {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: false });
     }
 
-    /// A problem that costs the rule only a part.
+    /// Records a problem that does not prevent the rule from loading.
     fn flaw(&mut self, file: &str, reason: String) {
         self.problems.push(LoadProblem { file: file.to_owned(), reason, loaded: true });
     }
@@ -176,7 +173,7 @@ impl Parsed {
         self.rules.push(LoadedRule { rule, compiled, template, file, emits: true, feeds: false });
     }
 
-    /// Applies filters; `places` has the rules by all their names.
+    /// Applies the filters. `indices` maps every rule ID, name and title to its rule.
     fn filter(&mut self, places: &BTreeMap<String, usize>) {
         if self.filters.is_empty() {
             return;
@@ -198,8 +195,8 @@ impl Parsed {
         }
     }
 
-    /// Names rules as the engine does, which knows ids and titles; gives back those that there are
-    /// not.
+    /// Rewrites a filter's rule references to the IDs or titles that the engine uses. Removes and
+    /// returns the unknown ones.
     fn resolve_filter(
         &self,
         filter: &mut FilterRule,
@@ -215,8 +212,8 @@ impl Parsed {
     }
 }
 
-/// The documents of a file, each to be parsed by itself, so that what is wrong with one is told of
-/// it and does not end the others. Files whose documents build on each other stay whole.
+/// Splits a file into YAML documents, so that an error in one is attributed to it and does not
+/// affect the others. Files whose documents depend on each other are not split.
 fn documents(yaml: &str) -> Vec<&str> {
     let (mut found, mut start, mut at) = (Vec::new(), 0, 0);
     for line in yaml.split_inclusive('\n') {
@@ -235,15 +232,15 @@ fn documents(yaml: &str) -> Vec<&str> {
     found
 }
 
-/// The title of a document that may not be a proper rule; `None` where there are several.
+/// Extracts the title from a possibly invalid document. Returns `None` unless there is exactly one.
 fn title(document: &str) -> Option<&str> {
     let mut titles = document.lines().filter_map(|line| line.strip_prefix("title:"));
     let title = titles.next()?.trim().trim_matches(['\'', '"']);
     (titles.next().is_none() && !title.is_empty()).then_some(title)
 }
 
-/// A reason of the parser in a line. It quotes a condition that it cannot read behind the number of
-/// its line.
+/// Condenses a parser error to one line. The parser quotes an invalid condition after its line
+/// number, which is used to recognize the legacy aggregation syntax.
 fn plain(error: &str) -> String {
     let quoted = |line: &str| line.trim_start().starts_with(|c: char| c.is_ascii_digit());
     if error.lines().any(|line| quoted(line) && line.matches('|').count() > 1) {
@@ -252,10 +249,10 @@ fn plain(error: &str) -> String {
     error.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
-/// A file's name and text.
+/// A file's name and contents.
 pub(super) type File<'f> = (&'f str, &'f str);
 
-/// Parses and compiles files, in their order. Shipped ones are known to compile.
+/// Parses and compiles the files in order. Built-in files are known to compile.
 pub(super) fn load<'f>(
     shipped: impl Iterator<Item = File<'f>>,
     given: impl Iterator<Item = File<'f>>,
@@ -279,7 +276,7 @@ pub(super) fn load<'f>(
     loaded
 }
 
-/// Places correlations until no further one has all its references.
+/// Repeatedly adds the correlations whose references are all resolved, until there is no progress.
 fn order_correlations(
     mut pending: Vec<(CorrelationRule, String)>,
     names: &mut BTreeMap<String, String>,
@@ -327,7 +324,7 @@ fn order_correlations(
     }
 }
 
-/// A correlation that can ever hold.
+/// Rejects a correlation that can never fire.
 fn counts(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, String> {
     let events = matches!(
         correlation.correlation_type,
@@ -340,7 +337,7 @@ fn counts(correlation: CompiledCorrelation) -> Result<CompiledCorrelation, Strin
     }
 }
 
-/// Replaces every reference of a correlation by its key.
+/// Replaces every reference in a correlation with its key.
 fn resolve(rule: &mut CorrelationRule, names: &BTreeMap<String, String>) {
     for reference in &mut rule.rules {
         reference.clone_from(&names[reference.as_str()]);
@@ -372,7 +369,8 @@ fn resolve_expression(expr: &mut ConditionExpr, names: &BTreeMap<String, String>
     }
 }
 
-/// What a correlation counts is silent unless some correlation of it says `generate: true`.
+/// Silences the inputs of correlations, unless a correlation that refers to them sets `generate:
+/// true`.
 fn set_generation(loaded: &mut Loaded) {
     let mut generate: BTreeMap<String, bool> = BTreeMap::new();
     for correlation in &loaded.correlations {

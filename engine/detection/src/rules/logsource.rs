@@ -1,10 +1,10 @@
-//! Which rules an event meets: Sigma's log sources mapped to what the event is.
+//! Routes events to rules by Sigma log source.
 //!
-//! A rule's `product`, `service` and `category` must each match where given. Products and services
-//! are the event's origin; categories follow from its class, and on Windows from channel and event
-//! id (`taxonomy`). `product: watchfire` matches whatever product wrote the event, its categories
-//! are our event classes and `any`. Routes are worked out once per kind of event and kept; nothing
-//! is evaluated here.
+//! A rule's `product`, `service` and `category` must each match if specified. Product and service
+//! come from the event's origin. The category follows from its class, and on Windows from its
+//! channel and event ID (`taxonomy`). `product: watchfire` matches events from any product, and its
+//! categories are the event classes and `any`. Routes are computed once per kind of event and
+//! cached.
 
 use super::taxonomy::{
     ALIASES, CHANNELS, KEY_MADE, KEY_REMOVED, KINDS, LINUX_SYSMON, PRODUCTS, TOLD, class_categories,
@@ -13,10 +13,10 @@ use std::sync::OnceLock;
 use threat::event::Value;
 use threat::{Event, EventClass};
 
-/// The product name under which a rule reads events of every product.
+/// The product name under which a rule matches events from every product.
 pub const OWN_PRODUCT: &str = "watchfire";
 
-/// A log source that rules ask for, lower case.
+/// A rule's log source, in lowercase.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Source {
     pub product: Option<String>,
@@ -34,7 +34,7 @@ impl Source {
         }
     }
 
-    /// Whether any log that is read here can be of it.
+    /// Returns `true` if any supported log can have this log source.
     fn is_read(&self) -> bool {
         let class = |c: &str| EventClass::ALL.into_iter().find(|class| class.name() == c);
         if self.product.as_deref() == Some(OWN_PRODUCT) {
@@ -60,17 +60,17 @@ impl std::fmt::Display for Source {
     }
 }
 
-/// The product of a log that comes with channel and event id.
+/// Returns the product of a log that has a channel and an event ID.
 fn product_of(service: &str) -> &'static str {
     if service == LINUX_SYSMON { "linux" } else { "windows" }
 }
 
-/// What an event is to Sigma.
+/// An event's properties in Sigma's taxonomy.
 struct Facets<'a> {
     product: &'a str,
     service: &'a str,
     class: EventClass,
-    /// What it is by its event id.
+    /// The categories implied by the event ID.
     kind: &'static [&'static str],
 }
 
@@ -103,21 +103,21 @@ impl Facets<'_> {
     }
 }
 
-/// Routes of every kind of event to the log sources whose rules it meets.
+/// Maps each kind of event to the log sources that it matches.
 #[derive(Debug)]
 pub(super) struct Router {
     sources: Vec<Source>,
-    /// Sorted; the last place stands for every other product.
+    /// Sorted. The index after the last stands for any other product.
     products: Vec<String>,
-    /// Sorted; the last place stands for every other service.
+    /// Sorted. The index after the last stands for any other service.
     services: Vec<String>,
-    /// Services of Windows, sorted by lower-case channel or name, with their place in `services`.
+    /// Windows services, sorted by lowercase channel or name, with their index in `services`.
     channels: Vec<(String, usize)>,
-    /// By product, service and class.
+    /// Indexed by product, service and class.
     routes: Vec<OnceLock<Box<[u16]>>>,
-    /// By line of [`KINDS`].
+    /// Indexed by row of [`EVENT_ID_CATEGORIES`].
     kinds: Vec<OnceLock<Box<[u16]>>>,
-    /// Of records of Linux, by line of [`TOLD`], service and class.
+    /// Routes for Linux records, indexed by row of [`LINUX_FIELD_CATEGORIES`], service and class.
     told: Vec<OnceLock<Box<[u16]>>>,
 }
 
@@ -133,7 +133,6 @@ fn sorted_unique(names: impl Iterator<Item = String>) -> Vec<String> {
 }
 
 impl Router {
-    /// A router to these log sources.
     pub fn new(sources: Vec<Source>) -> Self {
         let products = sorted_unique(
             sources
@@ -163,12 +162,12 @@ impl Router {
         Self { sources, products, services, channels, routes, kinds, told }
     }
 
-    /// Log sources that no event can be of, with their place.
+    /// Returns the log sources that no event can match, with their indices.
     pub fn unread(&self) -> impl Iterator<Item = (usize, &Source)> {
         self.sources.iter().enumerate().filter(|(_, source)| !source.is_read())
     }
 
-    /// The log sources that an event meets, by their place, ascending.
+    /// Returns the indices of the log sources that `event` matches, ascending.
     pub fn route(&self, event: &Event) -> &[u16] {
         if event.origin.product == "windows" {
             return self.channel_route(event);
@@ -188,7 +187,7 @@ impl Router {
         self.cell(place(&self.products, &event.origin.product), service, event.class())
     }
 
-    /// The route of an event that comes with a channel and an id.
+    /// Routes an event that has a channel and an event ID.
     fn channel_route(&self, event: &Event) -> &[u16] {
         let channel = event.extra("Channel").and_then(Value::as_str);
         let name = channel.unwrap_or(&event.origin.service);
@@ -232,7 +231,7 @@ impl Router {
     }
 }
 
-/// What Sigma calls the log source of an event: product, service and categories.
+/// Describes an event's Sigma log source: product, service and categories.
 pub(super) fn described(event: &Event) -> String {
     let of_kinds = KINDS.iter().flat_map(|(_, _, categories)| *categories);
     let of_classes = EventClass::ALL.into_iter().flat_map(class_categories);
@@ -324,7 +323,7 @@ mod tests {
         assert_eq!(router.route(&event("linux", "auditd", Body::Generic)), [3]);
     }
 
-    /// Asserts which of some log sources an event meets.
+    /// Asserts that `event` matches the log sources in `met` and none in `not`.
     fn check(event: &Event, met: &[(&str, &str, &str)], not: &[(&str, &str, &str)]) {
         let sources = met.iter().chain(not).map(|(p, s, c)| source(p, s, c)).collect();
         let want: Vec<u16> = (0..met.len() as u16).collect();

@@ -1,11 +1,12 @@
-//! Sigma rules: which ones an event meets, which match, and what several matches mean together.
+//! Sigma rules: routing by log source, matching and correlation.
 //!
-//! [`RuleSet`] holds the loaded rules by log source and matches one event without state, in the
-//! shard; [`Correlator`] holds the state of correlations, once per node, and is fed what shards
-//! matched in the order of the batches ([`Resequencer`]). [`EventView`] is how rules see an event.
-//! The shipped pack is in [`pack`]; its rules read the numbers of [`window_fields`], which the
-//! features stage fills. Parsing and matching proper are rsigma's; nothing here reads files or a
-//! clock.
+//! [`RuleSet`] holds the loaded rules by log source and matches single events statelessly in each
+//! shard. [`Correlator`] holds the correlation state, once per node, and receives the shards'
+//! matches in batch order from the [`Resequencer`]. [`EventView`] exposes an event to the rules.
+//! The built-in rules are in [`pack`] and use the [`window_fields`] that the feature stage
+//! computes.
+//!
+//! rsigma does the parsing and evaluation. This module reads neither files nor a clock.
 
 mod correlation_state;
 mod correlator;

@@ -1,19 +1,21 @@
-//! Texts of which one has to be in whatever a regular expression matches: a gate looks for them
-//! much faster than the expression runs.
+//! Extracts required literals from a regular expression. A prefilter can search for them much
+//! faster than the expression runs.
 
 use regex_syntax::ParserBuilder;
 use regex_syntax::hir::{Class, Hir, HirKind};
 use std::collections::BTreeSet;
 
-/// Texts that are told apart at most: an expression stands for many, such as `[0-9]{9}`.
+/// Maximum number of literals. An expression such as `[0-9]{9}` would expand to far more.
 const TEXTS: usize = 256;
 
-/// Letters of a class that are told apart at most: the digits.
+/// Maximum size of a character class that is expanded: enough for the digits.
 const LETTERS: usize = 10;
 
-/// Texts of which each match has one, whatever the case of its letters; `None` if nothing is known.
+/// Returns literals of which every match contains at least one, ignoring case. Returns `None` if
+/// there are none.
 pub(super) fn needles(expression: &str) -> Option<Vec<String>> {
-    // Classes of bytes are small; those of Unicode cost most of the time, and few need them.
+    // Try byte classes first. Unicode classes dominate the parse time, and few expressions need
+    // them.
     let bytes = ParserBuilder::new().unicode(false).utf8(false).build().parse(expression);
     let found = of(&bytes.ok().or_else(|| regex_syntax::parse(expression).ok())?);
     (shortest(&found) > 0).then_some(found)
@@ -23,7 +25,7 @@ fn shortest(needles: &[String]) -> usize {
     needles.iter().map(String::len).min().unwrap_or_default()
 }
 
-/// The texts; empty if nothing is known.
+/// Returns the required literals, or an empty list if there are none.
 fn of(expression: &Hir) -> Vec<String> {
     match expression.kind() {
         HirKind::Capture(capture) => of(&capture.sub),
@@ -55,7 +57,7 @@ fn of(expression: &Hir) -> Vec<String> {
     }
 }
 
-/// All texts that a part stands for, where they are few.
+/// Returns all strings that `part` can match, if there are few enough.
 fn texts(part: &Hir) -> Option<Vec<String>> {
     let all = |parts: &[Hir]| parts.iter().map(texts).collect::<Option<Vec<_>>>();
     match part.kind() {
@@ -84,13 +86,13 @@ fn texts(part: &Hir) -> Option<Vec<String>> {
     }
 }
 
-/// Each text before each of the others.
+/// Returns the cross product of two sets of strings, unless it is too large.
 fn joined(texts: &[String], others: &[String]) -> Option<Vec<String>> {
     let join = |text: &String| others.iter().map(|o| text.clone() + o).collect::<Vec<_>>();
     (texts.len() * others.len() <= TEXTS).then(|| texts.iter().flat_map(join).collect())
 }
 
-/// The letters of a class. Blanks stand between words, and would tell nothing apart.
+/// Expands a character class. Classes with whitespace are not selective and yield `None`.
 fn letters(class: impl Iterator<Item = char>) -> Option<Vec<String>> {
     let mut letters = BTreeSet::new();
     for letter in class {
@@ -102,10 +104,10 @@ fn letters(class: impl Iterator<Item = char>) -> Option<Vec<String>> {
     Some(letters.into_iter().map(String::from).collect())
 }
 
-/// A letter in lower case, as far as that is the same for expressions and for text.
+/// Lowercases a letter, if regex case folding and string lowercasing agree on it.
 fn folded(letter: char) -> Option<char> {
     match letter {
-        // Letters of ASCII in another case.
+        // Non-ASCII case variants of ASCII letters.
         '\u{17f}' => Some('s'),
         '\u{212a}' => Some('k'),
         _ if letter.is_ascii() => Some(letter.to_ascii_lowercase()),

@@ -1,16 +1,16 @@
-//! The rules that are shipped, with the cases that test them. Their text is in the crate's `rules/`
-//! folder, one file per subject, and `build.rs` lists it.
+//! The built-in rules and their test cases. They live in the crate's `rules/` directory, one file
+//! per topic, and `build.rs` generates the list.
 
-/// Ends the names of files that hold cases of the rules in the file beside them.
+/// File name suffix of the test cases for the adjacent rule file.
 pub const CASES_SUFFIX: &str = ".cases.yml";
 
-/// Files by their path in the folder, with their text.
+/// Embedded files as `(relative path, contents)` pairs.
 pub type Files = &'static [(&'static str, &'static str)];
 
 const FILES: (Files, Files) = include!(concat!(env!("OUT_DIR"), "/pack.rs"));
 
-/// Every shipped rule file, in the order in which they are loaded.
+/// All built-in rule files, in load order.
 pub const PACK: Files = FILES.0;
 
-/// Every file of cases.
+/// All test case files.
 pub const CASES: Files = FILES.1;

@@ -1,22 +1,21 @@
-//! What is kept with a finding about the rules behind it: who wrote them, under which licence, and
-//! which rules were in use.
+//! Rule provenance stored with a finding: author, licence and rule set version.
 
 use std::collections::BTreeMap;
 use threat::{RuleHit, Text};
 
-/// Digits of the version that are told.
+/// Number of hex digits in a rule set version.
 const DIGITS: usize = 12;
 
-/// Where the rules of a set come from.
+/// The version and attribution of a rule set.
 #[derive(Clone, Debug, Default)]
 pub struct Provenance {
     pub(super) version: Text,
-    /// Author and licence of the rules that are not shipped, as far as they name them, by id.
+    /// Author and licence by rule ID, for the custom rules that specify them.
     pub(super) credits: BTreeMap<Text, Vec<(Text, Text)>>,
 }
 
 impl Provenance {
-    /// Adds it to hits that are kept, as fields beside those that matched.
+    /// Appends the provenance fields to hits that will be stored.
     pub fn sign(&self, hits: &mut [RuleHit]) {
         for hit in hits {
             hit.fields.extend(self.credits.get(&hit.id).into_iter().flatten().cloned());
@@ -25,7 +24,7 @@ impl Provenance {
     }
 }
 
-/// The version of a set: the same for the same texts in any order, without what is off.
+/// Computes a rule set's version from its files and its disabled rule IDs, in any order.
 pub(super) fn version<'t>(
     texts: impl Iterator<Item = &'t str>,
     off: impl Iterator<Item = &'t str>,

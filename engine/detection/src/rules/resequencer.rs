@@ -1,42 +1,40 @@
-//! Puts what shards answered back into the order of the batches, so that what follows does not
-//! depend on how many shards there are or which was faster.
+//! Restores batch order to the shards' results, so that later stages do not depend on the number or
+//! speed of the shards.
 //!
-//! A batch is released when all its parts are there and all earlier batches are released; its items
-//! come in the order of their rows. What happens with them is the caller's.
+//! A batch is released once all of its parts have arrived and all earlier batches have been
+//! released. Its items are sorted by row.
 
 use std::collections::BTreeMap;
 
-/// Batches that wait for an earlier one at most. A part that never comes (its shard died) must not
-/// hold everything up: beyond this, the gap is given up and counted. It is twice what the credits
-/// of the most shards allow to be under way.
+/// Maximum number of batches that wait for an earlier one. Beyond this, the gap is abandoned and
+/// counted, so that a part lost with its shard cannot stall the pipeline. The value is twice the
+/// number of batches that the credits allow in flight at the maximum shard count.
 pub const RESEQUENCE_BATCHES: usize = 8_192;
 
-/// Why a part was refused.
+/// The reason why a part was rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The batch was released, or given up, before this part came.
+    /// The batch was already released or abandoned.
     #[error("batch {0} was released already")]
     Released(u64),
-    /// The parts of one batch disagree on how many there are, or there are too many.
+    /// The parts of a batch disagree on their total, or there are too many.
     #[error("batch {sequence} has {expected} parts, not {got}")]
     Parts {
-        /// The batch.
         sequence: u64,
-        /// Parts as first told.
+        /// The total declared by the first part.
         expected: usize,
-        /// Parts as told now, or seen.
+        /// The total declared by this part, or the number received.
         got: usize,
     },
 }
 
-/// A batch with all its items, by row.
+/// A released batch with its items.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Released<T> {
-    /// The batch.
     pub sequence: u64,
-    /// Row and item, ascending by row.
+    /// `(row, item)` pairs, sorted by row.
     pub items: Vec<(u32, T)>,
-    /// All parts were there; `false` for a batch that was given up.
+    /// `false` if the batch was abandoned with parts missing.
     pub complete: bool,
 }
 
@@ -47,7 +45,7 @@ struct Waiting<T> {
     items: Vec<(u32, T)>,
 }
 
-/// The buffer.
+/// A reorder buffer for batches that arrive in parts.
 #[derive(Debug)]
 pub struct Resequencer<T> {
     next: u64,
@@ -56,13 +54,13 @@ pub struct Resequencer<T> {
 }
 
 impl<T> Resequencer<T> {
-    /// A buffer whose first batch has the number `first`.
+    /// Creates a buffer whose first batch has sequence number `first`.
     pub const fn new(first: u64) -> Self {
         Self { next: first, waiting: BTreeMap::new(), given_up: 0 }
     }
 
-    /// Takes one of the `parts` parts of a batch (a shard without items sends an empty one) and
-    /// appends to `out` every batch that may go now.
+    /// Accepts one of the `parts` parts of a batch, and appends every batch that is now ready to
+    /// `out`. A shard with no items must send an empty part.
     pub fn push(
         &mut self,
         sequence: u64,
@@ -92,7 +90,7 @@ impl<T> Resequencer<T> {
         Ok(())
     }
 
-    /// Releases everything that is there, complete or not: at the end of all sources.
+    /// Releases all buffered batches, complete or not. Call this after all sources have ended.
     pub fn flush(&mut self, out: &mut Vec<Released<T>>) {
         while !self.waiting.is_empty() {
             self.give_up(out);
@@ -100,12 +98,12 @@ impl<T> Resequencer<T> {
         }
     }
 
-    /// Batches that wait.
+    /// Returns the number of buffered batches.
     pub fn waiting(&self) -> usize {
         self.waiting.len()
     }
 
-    /// Batches given up so far, with parts missing or wholly absent.
+    /// Returns the number of batches abandoned so far, whether incomplete or missing entirely.
     pub const fn given_up(&self) -> u64 {
         self.given_up
     }
@@ -121,7 +119,7 @@ impl<T> Resequencer<T> {
         }
     }
 
-    /// Skips to the first batch that is there, and lets it go if parts of it are missing.
+    /// Skips to the first buffered batch, and releases it if it is incomplete.
     fn give_up(&mut self, out: &mut Vec<Released<T>>) {
         let Some(entry) = self.waiting.first_entry() else { return };
         let sequence = *entry.key();
@@ -135,7 +133,7 @@ impl<T> Resequencer<T> {
     }
 
     fn released(sequence: u64, mut batch: Waiting<T>, complete: bool) -> Released<T> {
-        // Stable: several items of one row keep their order.
+        // The sort is stable, so items of the same row keep their order.
         batch.items.sort_by_key(|(row, _)| *row);
         Released { sequence, items: batch.items, complete }
     }
@@ -148,8 +146,7 @@ mod tests {
     use threat::entropy::Rng;
 
     proptest! {
-        /// Whatever the shards and the order of arrival, the items come out as one shard gives
-        /// them.
+        /// The output must equal that of a single shard, for any shard count and arrival order.
         #[test]
         fn arrival_order_and_shards_do_not_matter(seed: u64, shards in 1usize..6) {
             let mut rng = Rng::new(seed);
@@ -185,7 +182,7 @@ mod tests {
             buffer.push(sequence, 1, [(0, 'b')], &mut out).unwrap();
             assert!(buffer.waiting() <= RESEQUENCE_BATCHES);
         }
-        // Batch 7 never came at all and batch 8 came half.
+        // Batch 7 never arrived, and only half of batch 8 did.
         assert_eq!(buffer.given_up(), 2);
         assert!(!out[0].complete && out[0].sequence == 8);
         assert_eq!(out.len(), 10_000 - 8);

@@ -1,31 +1,32 @@
-//! Where the rule engine reads a rule otherwise than Sigma says: the rule is written so that both
-//! agree, or refused with a reason. Nothing of a rule is left unread in silence.
+//! Works around differences between the rule engine and the Sigma specification. A rule is either
+//! rewritten so that both agree or rejected with a reason. No part of a rule is silently ignored.
 //!
-//! As of rsigma 0.15, text with wildcards under `startswith` and `endswith` is held against the
-//! wrong end, a wildcard ends at a line's end, keywords with wildcards or `|all` are compared with
-//! whole values, and `|neq` is dropped beside other comparisons and holds where one of several
-//! values differs.
+//! In rsigma 0.15:
+//! - wildcard strings under `startswith` and `endswith` are anchored at the wrong end;
+//! - wildcards do not match line breaks;
+//! - keywords with wildcards or `|all` are compared with whole values;
+//! - `|neq` is dropped next to other comparisons, and holds if any one of several values differs.
 
 use rsigma_eval::matcher::sigma_string_to_regex;
 use rsigma_parser::{
     Detection, DetectionItem, Detections, FieldSpec, Modifier, SigmaString, SigmaValue,
 };
 
-/// What a rule asks for and nothing here can do.
+/// An unsupported rule feature.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub(super) enum Error {
-    /// Placeholders get their values from a pipeline, which there is none of.
+    /// Placeholders need a processing pipeline, which is not supported.
     #[error("{0}|expand: placeholders have no values here; write the values into the rule")]
     Placeholders(String),
-    /// Modifiers of which one would be ignored.
+    /// The engine would ignore one of the modifiers.
     #[error("{0}: |neq cannot be combined with another comparison; use `not` in the condition")]
     Neq(String),
-    /// The engine would take the wildcard for a letter.
+    /// The engine would treat the wildcard as a literal.
     #[error("{0}: wildcards cannot be combined with |windash and encodings")]
     Wildcards(String),
 }
 
-/// Modifiers that compare in a way of their own.
+/// Modifiers that have their own comparison semantics.
 const COMPARISONS: &[Modifier] = &[
     Modifier::Re,
     Modifier::Cidr,
@@ -43,7 +44,7 @@ const COMPARISONS: &[Modifier] = &[
     Modifier::Year,
 ];
 
-/// Modifiers that write the value in another way.
+/// Modifiers that re-encode a value.
 const ENCODINGS: &[Modifier] = &[
     Modifier::Base64,
     Modifier::Base64Offset,
@@ -53,7 +54,7 @@ const ENCODINGS: &[Modifier] = &[
     Modifier::WindAsh,
 ];
 
-/// Writes the detections of a rule, or of a filter, as the engine reads them right.
+/// Rewrites the detections of a rule or filter so that the engine evaluates them correctly.
 pub(super) fn settle(detections: &mut Detections) -> Result<(), Error> {
     detections.named.values_mut().try_for_each(detection)
 }
@@ -61,7 +62,7 @@ pub(super) fn settle(detections: &mut Detections) -> Result<(), Error> {
 fn detection(it: &mut Detection) -> Result<(), Error> {
     match it {
         Detection::Keywords(values) => {
-            // The whole record is searched, so that a number is a text like any other.
+            // Keywords search the whole record, so numbers are matched as strings.
             values.iter_mut().for_each(number_as_text);
             if values.iter().any(has_wildcard) {
                 let field = FieldSpec::new(None, vec![Modifier::Contains]);
@@ -81,7 +82,8 @@ fn detection(it: &mut Detection) -> Result<(), Error> {
     }
 }
 
-/// Keywords that all have to be in a record (`'|all':`) need not be in one and the same value.
+/// Splits an `'|all':` keyword list into one item per keyword, since they may occur in different
+/// values.
 fn apart(keywords: DetectionItem) -> Vec<DetectionItem> {
     if keywords.field.name.is_some() || !keywords.field.has_modifier(Modifier::All) {
         return vec![keywords];
@@ -114,7 +116,7 @@ fn item(it: &mut DetectionItem) -> Result<(), Error> {
         if any(COMPARISONS) || (wildcards && one_ended) {
             return Err(Error::Neq(name()));
         }
-        // It differs from each of them.
+        // The field must differ from every value.
         if it.values.len() > 1 && !has(Modifier::All) {
             it.field.modifiers.push(Modifier::All);
         }
@@ -124,7 +126,7 @@ fn item(it: &mut DetectionItem) -> Result<(), Error> {
     Ok(())
 }
 
-/// Text with wildcards as regular expressions, in which `*` and `?` also stand for line ends.
+/// Rewrites wildcard strings as regular expressions in which `*` and `?` also match line breaks.
 fn as_expressions(it: &mut DetectionItem) {
     let has = |modifier| it.field.has_modifier(modifier);
     let open_start = has(Modifier::Contains) || has(Modifier::EndsWith);
@@ -169,7 +171,7 @@ mod tests {
         (set, problems.into_iter().map(|p| p.reason).collect())
     }
 
-    /// Whether a rule with this selection matches a record with these fields.
+    /// Returns `true` if a rule with this selection matches a record with these fields.
     fn matches(selection: &str, fields: &[(&str, &str)]) -> bool {
         let (set, problems) = load(&format!("  s:\n    {selection}\n  condition: s\n"));
         assert_eq!(problems, "", "{selection}");

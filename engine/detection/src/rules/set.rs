@@ -1,9 +1,8 @@
-//! The loaded rules, by log source, and how one event meets them.
+//! The loaded rule set and per-event matching.
 //!
-//! Matching has no state: shards share one set. An event is asked only by rules of its log source
-//! ([`Router`]), of these only by those that wait for something in it ([`Index`]) and whose
-//! [`Gate`] admits it, and what is left by the rule engine, which lower-cases text for each
-//! comparison.
+//! Matching is stateless, so all shards share one set. Each event passes through three filters: its
+//! log source ([`Router`]), the rules' trigger strings ([`RuleIndex`]) and their [`Prefilter`].
+//! Only the remaining rules reach the rule engine, which lowercases text on every comparison.
 
 use super::correlator::{CorrelationInput, FieldValue};
 use super::event_view::EventView;
@@ -26,20 +25,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, LazyLock, OnceLock};
 use threat::{RuleHit, Severity, Text};
 
-/// The shipped rules about what hosts write, by system: hundreds, which take longer to load than a
-/// short log of a network to judge. So they are loaded with the first record of such a host.
+/// The built-in host rules, per operating system. There are hundreds, and loading them takes longer
+/// than analyzing a short network log, so they are loaded on the first host record.
 static HOSTS: [LazyLock<RuleSet>; 2] = [
     LazyLock::new(|| RuleSet::of(shipped(Some("linux")), std::iter::empty()).0),
     LazyLock::new(|| RuleSet::of(shipped(Some("windows")), std::iter::empty()).0),
 ];
 
-/// The shipped files about the hosts of a system, or all others.
+/// Returns the built-in host rule files for `system`, or all other built-in files for `None`.
 fn shipped(system: Option<&str>) -> impl Iterator<Item = (&'static str, &'static str)> {
     let of = |name: &'static str| name.split_once('/').map(|(system, _)| system);
     PACK.iter().copied().filter(move |(name, _)| of(name) == system)
 }
 
-/// The place in [`HOSTS`] of the rules about the host that wrote an event.
+/// Returns the index in [`HOST_RULES`] for the host that wrote `event`.
 fn system(event: &threat::Event) -> Option<usize> {
     match event.origin.product.as_str() {
         "linux" => Some(0),
@@ -48,17 +47,17 @@ fn system(event: &threat::Event) -> Option<usize> {
     }
 }
 
-/// The rules of a log source.
+/// The rules of one log source.
 #[derive(Default)]
 struct Group {
-    /// Ascending.
+    /// Rule indices, ascending.
     rules: Vec<u32>,
-    /// Built for the first event, since most logs are of few sources.
+    /// Built on first use, because most logs have few sources.
     index: OnceLock<Index>,
 }
 
-/// Names of all fields that correlations read, sorted, and for every rule the places of those that
-/// are read of its events.
+/// Returns the sorted names of all fields that correlations read, and for each rule the indices of
+/// those read from its events.
 fn fields_of(
     rules: &[LoadedRule],
     correlations: &[LoadedCorrelation],
@@ -91,31 +90,28 @@ fn fields_of(
     (names.into_iter().map(Box::from).collect(), reads)
 }
 
-/// What is known of a rule without an event.
+/// A rule's static metadata.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RuleInfo<'s> {
-    /// Its id, or its title where it has none.
+    /// The rule's ID, or its title if it has none.
     pub id: &'s str,
-    /// Its title.
     pub title: &'s str,
-    /// Its level.
     pub severity: Severity,
-    /// Its ATT&CK technique.
+    /// The ATT&CK technique.
     pub technique: Option<&'s str>,
-    /// The file that it came from.
     pub file: &'s str,
-    /// A correlation over several events.
+    /// Whether the rule is a correlation.
     pub correlation: bool,
-    /// Its author and licence, as far as it names them.
+    /// The author and licence, if specified.
     pub credits: &'s [(Text, Text)],
 }
 
-/// What one event matched.
+/// The rule matches for one event.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Matched {
-    /// Hits of rules that speak for themselves, in the set's order.
+    /// Hits of the rules that report directly, in rule order.
     pub hits: Vec<RuleHit>,
-    /// What correlations want to know of it, if any does.
+    /// The event's correlation input, if it matched a correlated rule.
     pub correlation: Option<CorrelationInput>,
     /// The number of indicator hits beyond the limit for one event.
     pub dropped_hits: usize,
@@ -124,16 +120,16 @@ pub struct Matched {
 /// A set of rules, immutable and shared by all shards.
 pub struct RuleSet {
     rules: Vec<LoadedRule>,
-    /// Fields that correlations read of a rule's events, by place in `names`.
+    /// Per rule, the indices in `names` of the fields that correlations read.
     reads: Vec<Box<[u32]>>,
-    /// By log source.
+    /// One group per log source.
     groups: Vec<Group>,
     router: Router,
     pub(super) correlations: Arc<[LoadedCorrelation]>,
     /// Names of all fields that correlations read.
     pub(super) names: Arc<[Box<str>]>,
     fields: Vec<Field>,
-    /// Whether [`HOSTS`] belong to it.
+    /// Whether the set includes [`HOST_RULES`].
     hosts: bool,
     version: Text,
     indicators: Arc<indicators::Set>,
@@ -150,8 +146,8 @@ impl std::fmt::Debug for RuleSet {
 }
 
 impl RuleSet {
-    /// Loads the shipped pack, if wanted, and files of name and YAML text. Whatever cannot be used
-    /// is reported and skipped.
+    /// Loads the built-in rules if `pack` is set, and the given `(name, YAML)` files. Invalid rules
+    /// are reported and skipped.
     pub fn load(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
         if pack && files.is_empty() {
             let (set, problems) = Self::of(shipped(None), std::iter::empty());
@@ -161,8 +157,8 @@ impl RuleSet {
         Self::whole(pack, files)
     }
 
-    /// As [`Self::load`], but at once: what is given may refer to all shipped rules, and each of
-    /// them can be turned off.
+    /// Like [`Self::load`], but loads all rules eagerly, so that custom rules can refer to any
+    /// built-in rule and any of them can be disabled.
     pub fn whole(pack: bool, files: &[(String, String)]) -> (Self, Vec<LoadProblem>) {
         let pack = if pack { PACK } else { &[] };
         let given = files.iter().map(|(name, yaml)| (name.as_str(), yaml.as_str()));
@@ -201,15 +197,15 @@ impl RuleSet {
         (set, problems)
     }
 
-    /// Without the hits of rules that are off, by id. What correlations count goes on to feed them.
-    /// Rules that are loaded later than the set stay on; [`Self::whole`] has none.
+    /// Disables the hits of the rules with the given IDs. Disabled rules still feed correlations.
+    /// Lazily loaded rules are not affected; [`Self::load_eager`] has none.
     #[must_use]
     pub fn without(mut self, off: &BTreeSet<String>) -> Self {
         self.version = self.version_without(off);
         let is_off = |template: &Template| off.contains(template.id.as_str());
         let rules = &mut self.rules;
         rules.iter_mut().filter(|it| is_off(&it.template)).for_each(|it| it.emits = false);
-        // Nobody else holds them before the set is in use.
+        // The `Arc` is not shared until the set is in use.
         let correlations = Arc::get_mut(&mut self.correlations).into_iter().flatten();
         correlations.filter(|it| is_off(&it.template)).for_each(|it| it.emits = false);
         let idle = |place: &u32| !rules[*place as usize].emits && !rules[*place as usize].feeds;
@@ -220,12 +216,13 @@ impl RuleSet {
         self
     }
 
-    /// The same for the same rules, shipped ones included, whatever their files are called.
+    /// Returns a content hash of all rules, including the built-in ones. File names do not affect
+    /// it.
     pub fn version(&self) -> &str {
         &self.version
     }
 
-    /// [`Self::version`] once these rules are off.
+    /// Returns the [`Self::version`] that the set would have with these rules disabled.
     pub fn version_without(&self, off: &BTreeSet<String>) -> Text {
         let off: Vec<&str> =
             self.own_rules().map(|rule| rule.id).filter(|id| off.contains(*id)).collect();
@@ -235,7 +232,7 @@ impl RuleSet {
         version(std::iter::once(self.version.as_str()), off.into_iter())
     }
 
-    /// What is kept with findings about the rules behind them. Shipped ones need no author.
+    /// Returns the provenance to store with findings. Built-in rules need no attribution.
     pub fn provenance(&self) -> Provenance {
         let of_rules = self.rules.iter().map(|it| (&it.template, it.file.as_str()));
         let correlations = self.correlations.iter().map(|it| (&it.template, it.file.as_str()));
@@ -247,30 +244,31 @@ impl RuleSet {
         }
     }
 
-    /// With hits of rules too that only feed correlations: cases test each by itself.
+    /// Makes rules that only feed correlations report hits too, so that test cases can check each
+    /// rule alone.
     #[must_use]
     pub fn all_speak(mut self) -> Self {
         self.rules.iter_mut().for_each(|rule| rule.emits = true);
-        // Nobody else holds them before the set is in use.
+        // The `Arc` is not shared until the set is in use.
         if let Some(correlations) = Arc::get_mut(&mut self.correlations) {
             correlations.iter_mut().for_each(|correlation| correlation.emits = true);
         }
         self
     }
 
-    /// The same rules, with lists of indicators whose hits stand beside theirs.
+    /// Attaches indicator lists, whose hits are reported alongside the rules' hits.
     #[must_use]
     pub fn with_indicators(self, indicators: Arc<indicators::Set>) -> Self {
         Self { indicators, ..self }
     }
 
-    /// Rules and correlations, in the order in which they were loaded.
+    /// Returns the rules and correlations in load order.
     pub fn rules(&self) -> impl Iterator<Item = RuleInfo<'_>> {
         let hosts = self.hosts.then(|| HOSTS.iter()).into_iter().flatten();
         self.own_rules().chain(hosts.flat_map(|hosts| hosts.own_rules()))
     }
 
-    /// The shipped rules about the hosts of a system, by its place.
+    /// Returns the built-in host rules for the operating system at index `system`.
     pub(super) fn about(system: usize) -> &'static Self {
         &HOSTS[system]
     }
@@ -286,7 +284,7 @@ impl RuleSet {
         rules.chain(correlations.map(move |c| info(&c.template, c.file.as_str(), true)))
     }
 
-    /// What the correlation with this id counts.
+    /// Returns the rules that the correlation with this ID refers to.
     pub fn counted(&self, id: &str) -> impl Iterator<Item = RuleInfo<'_>> {
         let correlation = self.correlations.iter().find(|c| c.template.id == id);
         let keys = correlation.map_or(&[][..], |c| &c.compiled.rule_refs);
@@ -300,7 +298,8 @@ impl RuleSet {
         self.rules().enumerate().filter(is_counted).map(|(_, rule)| rule)
     }
 
-    /// Log sources that no log read here is of, with how many rules ask for each: these never fire.
+    /// Returns the log sources that no supported log can match, each with its number of rules.
+    /// These rules never fire.
     pub fn unread(&self) -> Vec<(String, usize)> {
         let count = |(place, source): (usize, &Source)| {
             (source.to_string(), self.groups[place].rules.len())
@@ -308,19 +307,19 @@ impl RuleSet {
         self.router.unread().map(count).collect()
     }
 
-    /// Rules that an event of this kind is asked by: what routing leaves.
+    /// Returns the number of rules that are routed to this kind of event.
     pub fn routed(&self, event: &threat::Event) -> usize {
         let hosts = system(event).filter(|_| self.hosts).map(Self::about);
         let own = self.router.route(event).iter().map(|&g| self.groups[usize::from(g)].rules.len());
         own.sum::<usize>() + hosts.map_or(0, |hosts| hosts.routed(event))
     }
 
-    /// Hits of one event, without correlations.
+    /// Returns the hits for one event, without correlations.
     pub fn matches(&self, view: &EventView<'_>) -> Vec<RuleHit> {
         self.evaluate(view).hits
     }
 
-    /// Hits of one event, and what correlations want to know of it.
+    /// Returns the hits and the correlation input for one event.
     pub fn evaluate(&self, view: &EventView<'_>) -> Matched {
         let mut matched = self.evaluate_own(view);
         if let Some(system) = system(view.event()).filter(|_| self.hosts) {

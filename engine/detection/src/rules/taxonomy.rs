@@ -1,28 +1,28 @@
-//! Sigma's taxonomy as tables: which logs, programs and event ids its log sources name, and what
-//! records of Windows call the fields that rules ask for.
+//! Sigma's taxonomy as tables: the logs, programs and event IDs behind each log source, and the
+//! Windows aliases of rule fields.
 //!
-//! As in the appendix on taxonomy of Sigma's specification 2.1, and, where that leaves something
-//! open, in the public processing pipelines for Sysmon and the security log.
+//! The tables follow the taxonomy appendix of the Sigma specification 2.1. Where that is silent,
+//! they follow the public processing pipelines for Sysmon and the Security log.
 
 use threat::EventClass;
 
-/// Products that the formats read here are of. Rules for others never meet an event.
+/// The products of the supported log formats. Rules for other products never match.
 pub(super) const PRODUCTS: &[&str] =
     &["csv", "json", "linux", "ocsf", "suricata", "windows", "zeek"];
 
-/// Sysmon's service on Linux, whose records look like those of a Windows channel.
+/// The service name of Sysmon for Linux, whose records look like those of a Windows channel.
 pub(super) const LINUX_SYSMON: &str = "linux-sysmon";
 
-/// Sysmon's event 12 of a key that was made, and of one that was removed: two categories, which the
-/// record tells apart by its `EventType`. Where it does not, it is of both.
+/// Pseudo event ID for Sysmon event 12 when its `EventType` is a key creation. Creation and
+/// deletion are separate categories, and a record without `EventType` belongs to both.
 pub(super) const KEY_MADE: i64 = -12;
-/// See [`KEY_MADE`].
+/// Pseudo event ID for a deletion; see [`KEY_CREATED`].
 pub(super) const KEY_REMOVED: i64 = -112;
 
-/// Events with one of these ids in a log of Windows, and the Sigma categories that they are of.
+/// A Windows service, a set of its event IDs, and their Sigma categories.
 pub(super) type Kind = (&'static str, &'static [i64], &'static [&'static str]);
 
-/// Sigma categories by service and event id.
+/// Sigma categories by service and event ID.
 pub(super) const KINDS: &[Kind] = &[
     ("sysmon", &[1], &["process_creation"]),
     ("sysmon", &[2], &["file_change"]),
@@ -45,10 +45,10 @@ pub(super) const KINDS: &[Kind] = &[
     ("sysmon", &[19, 20, 21], &["wmi_event"]),
     ("sysmon", &[22], &["dns_query"]),
     ("sysmon", &[23], &["file_delete"]),
-    // The second name is the one that it had before.
+    // The second name is the legacy one.
     ("sysmon", &[24], &["clipboard_capture", "clipboard_change"]),
     ("sysmon", &[25], &["process_tampering"]),
-    // The same as 23 but for the copy that is kept; where one is logged, the other is not.
+    // Event 26 is event 23 without the archived copy. Only one of them is logged.
     ("sysmon", &[26], &["file_delete_detected", "file_delete"]),
     ("sysmon", &[27], &["file_block_executable"]),
     ("sysmon", &[28], &["file_block_shredding"]),
@@ -60,13 +60,13 @@ pub(super) const KINDS: &[Kind] = &[
     (LINUX_SYSMON, &[11], &["file_event"]),
     (LINUX_SYSMON, &[23], &["file_delete"]),
     ("security", &[4688], &["process_creation"]),
-    // `ps_text` is a category of our own: what PowerShell runs, whichever of its logs tells it.
+    // `ps_text` is a Watchfire category: PowerShell code from any of its logs.
     ("powershell", &[4103], &["ps_module", "ps_text"]),
     ("powershell", &[4104], &["ps_script", "ps_text"]),
     ("powershell-classic", &[400], &["ps_classic_start"]),
     ("powershell-classic", &[600], &["ps_classic_provider_start"]),
     ("powershell-classic", &[800], &["ps_classic_script", "ps_text"]),
-    // Those that name a threat and its file.
+    // The events that name a threat and its file.
     (
         "windefend",
         &[1006, 1007, 1008, 1009, 1010, 1011, 1012, 1017, 1018, 1019, 1115, 1116],
@@ -74,15 +74,15 @@ pub(super) const KINDS: &[Kind] = &[
     ),
 ];
 
-/// What other records of Linux tell of, with the field that only such records have: those of the
-/// audit daemon, of sudo and of cron.
+/// Categories of other Linux records (auditd, sudo and cron), keyed by a field that only such
+/// records have.
 pub(super) const TOLD: &[(&str, &[&str])] = &[
     ("CommandLine", &["process_creation"]),
     ("TargetFilename", &["file_event"]),
     ("DestinationIp", &["network_connection"]),
 ];
 
-/// Channels of Windows, lower case, and the service that Sigma calls each.
+/// Lowercase Windows channels and their Sigma service names.
 pub(super) const CHANNELS: &[(&str, &str)] = &[
     ("application", "application"),
     ("dns server", "dns-server"),
@@ -158,7 +158,7 @@ pub(super) const CHANNELS: &[(&str, &str)] = &[
     ("windows powershell", "powershell-classic"),
 ];
 
-/// Services that Sigma names and, for each, the programs and other names that its records carry.
+/// Sigma services, each with the program names and aliases that its records carry.
 pub(super) const ALIASES: &[(&str, &[&str])] = &[
     ("auditd", &["audispd", "audisp-syslog", "audit"]),
     (
@@ -191,14 +191,14 @@ pub(super) const ALIASES: &[(&str, &[&str])] = &[
     ("clamav", &["clamd", "clamscan", "freshclam"]),
     ("cron", &["anacron", "crond", "crontab"]),
     ("guacamole", &["guacd"]),
-    // The name that public rules still use.
+    // The name that public rules use.
     ("microsoft-servicebus-client", &["servicebus-client"]),
-    // OpenSSH 9.8 gave sessions a program of their own, 10.0 authentication.
+    // OpenSSH has separate programs for sessions (since 9.8) and authentication (since 10.0).
     ("sshd", &["sshd-auth", "sshd-session"]),
     ("sysmon", &[LINUX_SYSMON]),
 ];
 
-/// The Sigma categories of a class of events, of whatever product.
+/// Returns the Sigma categories of an event class, for any product.
 pub(super) const fn class_categories(class: EventClass) -> &'static [&'static str] {
     match class {
         EventClass::Flow => &["firewall", "network"],
@@ -208,9 +208,9 @@ pub(super) const fn class_categories(class: EventClass) -> &'static [&'static st
     }
 }
 
-/// What the security log and Windows Defender call a field that rules ask for by Sysmon's name, or
-/// by that of the category `antivirus`; and what the other logs of PowerShell call the text that it
-/// runs, as they are and as Winlogbeat numbers their parts.
+/// Returns the aliases of a rule field. These cover the Security log's names for Sysmon fields,
+/// Windows Defender's names for `antivirus` fields, and the script text in other PowerShell logs,
+/// both native and as numbered by Winlogbeat.
 pub(super) fn renamed(field: &str) -> &'static [&'static str] {
     match field {
         "Image" => &["NewProcessName"],

@@ -1,5 +1,5 @@
-//! The value of each typed field of an event; `None` where the event's kind has no such field or
-//! the record did not tell.
+//! Reads typed fields from an event. A field is `None` if the event's class lacks it or the record
+//! omits it.
 
 use super::event_view::EventView;
 use super::field::Typed;
@@ -25,7 +25,7 @@ fn flag(b: Option<bool>) -> Option<EventValue<'static>> {
     b.map(EventValue::Bool)
 }
 
-/// The value of a typed field.
+/// Returns the value of a typed field.
 pub(super) fn typed_value<'v>(view: &'v EventView<'_>, typed: Typed) -> Option<EventValue<'v>> {
     let event = view.event();
     let port = |side: Option<&threat::Endpoint>| {

@@ -1,7 +1,7 @@
-//! Accounts at risk by their logons: how much, by which factors, since when.
+//! Accounts with risky logons: their peak risk, its contributing factors, and when it began.
 //!
-//! Risk and what adds to it come from `features`; here the greatest of each account is kept, so
-//! that a report can name the accounts to look at first, those without a finding among them.
+//! `features` computes the risk. This module keeps each account's peak, so that a report can rank
+//! accounts, including those without a finding.
 
 use crate::features::account::{HOUR_BITS, TRAVEL_SPEED};
 use crate::rules::window_fields::{WindowField as W, WindowValues};
@@ -9,26 +9,26 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::{Text, Timestamp};
 
-/// Accounts kept; the one with the least risk makes room.
+/// Maximum number of tracked accounts. The one with the lowest risk is evicted.
 pub const ACCOUNTS: usize = 4_096;
 
-/// The level of an account's risk, which is measured in nats: each step is odds of about twenty to
-/// one, then four hundred (the shipped rules' threshold), then a hundred thousand.
+/// The level of an account's risk, which is measured in nats. The steps correspond to odds of about
+/// 20, 400 (the threshold of the built-in rules) and 100,000 to one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RiskLevel {
-    /// Below 3 nats: everybody changes desk at times.
+    /// Below 3 nats, such as an occasional change of workstation.
     Low,
-    /// From 3.
+    /// At least 3 nats.
     Medium,
-    /// From 6.
+    /// At least 6 nats.
     High,
-    /// From 12.
+    /// At least 12 nats.
     Critical,
 }
 
 impl RiskLevel {
-    /// The level of a risk in nats.
+    /// Returns the level of a risk in nats.
     pub fn of(risk: f32) -> Self {
         match risk {
             r if r >= 12.0 => Self::Critical,
@@ -38,7 +38,7 @@ impl RiskLevel {
         }
     }
 
-    /// In lower case.
+    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Low => "low",
@@ -49,40 +49,37 @@ impl RiskLevel {
     }
 }
 
-/// What was seen of an account at risk.
+/// The risk summary of one account.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct AccountRisk {
-    /// Its name.
     pub account: Text,
-    /// Its greatest risk, in nats over a coin toss, and the level that is.
+    /// The peak risk, in nats.
     pub risk: f32,
-    /// See [`RiskLevel`].
     pub level: RiskLevel,
     /// Event time of the first logon that raised the risk.
     pub first: Timestamp,
-    /// Event time of the logon that made the risk greatest.
+    /// Event time of the logon at which the risk peaked.
     pub at: Timestamp,
-    /// Logons that raised the risk.
+    /// Number of logons that raised the risk.
     pub logons: u32,
-    /// Of these, to a host that it had never used.
+    /// Number of those logons that went to a new host.
     pub new_hosts: u32,
-    /// From a source that it had never used.
+    /// Number of those logons that came from a new source.
     pub new_sources: u32,
-    /// At an hour of the day that it hardly uses.
+    /// Number of those logons that occurred at a rare hour.
     pub odd_hours: u32,
-    /// After impossible travel from the place of the logon before.
+    /// Number of those logons that implied impossible travel.
     pub journeys: u32,
 }
 
-/// The accounts at risk.
+/// A bounded set of accounts at risk.
 #[derive(Clone, Debug, Default)]
 pub struct Accounts {
     known: BTreeMap<Text, AccountRisk>,
 }
 
 impl Accounts {
-    /// Takes what the windows tell of a logon; one that tells nothing against its account, or only
-    /// what everybody's logons tell at times, is not kept.
+    /// Records a logon from its window values. Logons that add no risk are ignored.
     pub fn observe(&mut self, account: &Text, time: Timestamp, window: &WindowValues) {
         let risk = window.get(W::AuthAccountRisk);
         if risk <= 0.0 {
@@ -114,7 +111,8 @@ impl Accounts {
         add(&mut known.journeys, window.get(W::AuthTravelSpeed) > TRAVEL_SPEED);
     }
 
-    /// Whether there is room for one more with that risk; makes it at the cost of a lesser one.
+    /// Returns `true` if there is room for an account with this risk, evicting a lower-risk account
+    /// if necessary.
     fn room(&mut self, risk: f32) -> bool {
         if self.known.len() < ACCOUNTS {
             return true;
@@ -127,7 +125,7 @@ impl Accounts {
         true
     }
 
-    /// Those at [`RiskLevel::Medium`] and above, the greatest risk first; at most `n`.
+    /// Returns up to `n` accounts at [`RiskLevel::Medium`] or above, highest risk first.
     pub fn top(&self, n: usize) -> Vec<AccountRisk> {
         let mut all: Vec<&AccountRisk> =
             self.known.values().filter(|a| a.level > RiskLevel::Low).collect();

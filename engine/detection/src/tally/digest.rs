@@ -1,70 +1,73 @@
-//! The most unusual events of devices that the models learnt nothing from.
+//! A digest of the most unusual events from devices that were absent from the training data.
 //!
-//! On such a device the voters rank well, and thresholds of other devices find little. So what its
-//! verdicts left of the budget is spent at the end, on the events that rank highest. They are no
-//! threats: nothing is stored, told or done about them.
+//! On such devices the voters rank events well, but thresholds calibrated on other devices flag
+//! little. The unused false positive budget is therefore spent on the top-ranked events at the end
+//! of the run. These events are not findings and trigger no storage, notification or response.
 
 use serde::{Deserialize, Serialize};
 use std::cmp::Ordering;
 use std::collections::BTreeMap;
 use threat::{Body, EntityId, Event, Text, Timestamp};
 
-/// Devices counted: a new office. Events of further ones are only counted.
+/// Maximum number of tracked devices, enough for a new office. Events from further devices are only
+/// counted.
 const DEVICES: usize = 4_096;
 
-/// Events kept of all devices together: more than anybody reads.
+/// Maximum number of events stored across all devices, more than anyone reads.
 const EVENTS: usize = 256;
 
-/// Tail up to which an event is not unusual, whatever the budget: a third of benign ones reach it.
+/// Tails up to this value are never unusual, regardless of the budget. A third of benign events
+/// reach it.
 const ORDINARY: f32 = 0.5;
 
-/// An event that is no threat.
+/// A high-scoring event that was not flagged.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Unusual {
-    /// Its time.
     pub time: Timestamp,
     /// The ensemble's calibrated tail.
     pub score: f32,
-    /// Who did what to whom.
+    /// A one-line summary of the event.
     pub summary: String,
-    /// Its ground truth, where the capture has any.
+    /// The ground-truth label, if the capture has one.
     pub label: Option<Text>,
 }
 
-/// A device that the models learnt nothing from.
+/// A device that was absent from the training data.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct NewDevice {
-    /// Its address or name.
+    /// The device's address or name.
     pub device: String,
-    /// Its events that the voters judged.
+    /// Number of its events that the voters scored.
     pub events: u64,
-    /// The most unusual first.
+    /// Most unusual first.
     pub unusual: Vec<Unusual>,
 }
 
 impl NewDevice {
-    /// The order in which devices are told.
+    /// Orders devices for reporting: by top score, then by event count.
     pub fn most_unusual_first(&self, other: &Self) -> Ordering {
         let top = |it: &Self| it.unusual.first().map_or(0.0, |event| event.score);
         top(other).total_cmp(&top(self)).then(other.events.cmp(&self.events))
     }
 }
 
-/// What is gathered of new devices during a run.
+/// The unusual events of new devices, collected during a run.
 #[derive(Clone, Debug, Default)]
 pub struct Digest {
-    /// Each with the verdicts that are left of its part of the budget.
+    /// Each device with its remaining false positive budget.
     devices: BTreeMap<EntityId, (NewDevice, f64)>,
-    /// The highest score first; of equal ones the earlier.
+    /// Highest score first. Ties go to the earlier event.
     events: Vec<(EntityId, Unusual)>,
-    /// The score up to which events found no room when some were [handed on](Self::hand_on).
+    /// The admission threshold of the digest that this one was last [drained
+    /// into](Self::drain_into).
     floor: f32,
-    /// Events of devices that found no room.
+    /// Number of events from devices that did not fit.
     pub turned_away: u64,
 }
 
 impl Digest {
-    /// Whether an event's entity is a device of the site: strangers outside are always new.
+    /// Returns `true` if the event's entity is a local device. External hosts are always new, so
+    /// they are excluded.
     pub fn is_of_device(event: &Event) -> bool {
         let local = matches!(&event.body, Body::Flow(flow) if flow.local_orig == Some(true));
         match &event.src {
@@ -73,8 +76,9 @@ impl Digest {
         }
     }
 
-    /// Counts an event of a new device, which may get a false verdict with the probability `budget`
-    /// and has `spent` one or not. Whether an event of that score is worth [`Self::keep`].
+    /// Counts an event from a new device. `budget` is its false positive probability, and `spent`
+    /// is whether it crossed the threshold. Returns `true` if `score` is high enough for
+    /// [`Self::insert`].
     pub fn count(&mut self, event: &Event, budget: f64, spent: bool, score: f32) -> bool {
         let entity = event.entity();
         if self.devices.len() >= DEVICES && !self.devices.contains_key(&entity.id()) {
@@ -92,7 +96,7 @@ impl Digest {
         self.events.get(EVENTS - 1).map_or(ORDINARY, |least| least.1.score)
     }
 
-    /// Moves all that was gathered into a digest of a longer time.
+    /// Moves all contents into a digest that covers a longer period.
     pub fn hand_on(&mut self, to: &mut Self) {
         let Self { devices, events, turned_away, .. } = std::mem::take(self);
         to.turned_away += turned_away;
@@ -111,7 +115,7 @@ impl Digest {
         self.floor = to.least();
     }
 
-    /// Keeps an event that was counted; the least unusual one makes room.
+    /// Stores a counted event, evicting the least unusual one if the digest is full.
     pub fn keep(&mut self, event: &Event, score: f32, summary: String) {
         let unusual = Unusual { time: event.time, score, summary, label: event.label.clone() };
         let at = self.events.partition_point(|kept| kept.1.score >= score);
@@ -119,13 +123,13 @@ impl Digest {
         self.events.truncate(EVENTS);
     }
 
-    /// The devices that are still `new`, that with the most unusual event first. Together they have
-    /// as many events as is left of their budget, rounded up.
+    /// Returns the devices for which `new` still holds, most unusual first. Their total number of
+    /// events is their remaining budget, rounded up.
     pub fn told(&self, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
         let mut devices = self.devices.clone();
         devices.retain(|id, _| new(*id));
         let left: f64 = devices.values().map(|d| d.1).sum();
-        // Narrowed first, so that what summing added to a whole number is not rounded up.
+        // Narrow to `f32` first, so that summation error does not round a whole number up.
         let room = (left as f32).ceil() as usize;
         for (id, unusual) in self.events.iter().filter(|e| new(e.0)).take(room) {
             devices.entry(*id).and_modify(|d| d.0.unusual.push(unusual.clone()));
@@ -148,7 +152,8 @@ mod tests {
         event
     }
 
-    /// What is told of 1,000 events with rising scores, when verdicts have `spent` so many.
+    /// Returns the reported scores for 1,000 events with rising scores, after `spent` of them used
+    /// up budget.
     fn told(budget: f64, spent: u16, step: f32) -> Vec<f32> {
         let (mut digest, event) = (Digest::default(), event("10.0.0.1"));
         let (mut part, mut parts) = (Digest::default(), Digest::default());

@@ -1,4 +1,4 @@
-//! The rules against crafted events and public regressions.
+//! Integration tests of the rules against crafted events and public regression data.
 
 #![allow(
     missing_docs,

@@ -1,5 +1,5 @@
-//! A corner of the matrix that `examples/quiet_days.rs` runs: on networks of any size, days without
-//! an attack are quiet for the rules, and attacks are found among all that is usual.
+//! A subset of the matrix in `examples/quiet_days.rs`. On networks of any size, the rules must stay
+//! quiet on attack-free days and find attacks among normal traffic.
 
 use crate::support::days::{tell, tell_logs};
 use crate::support::{data, files_under};

@@ -1,4 +1,5 @@
-//! An event of a network that no rule of the pack matches costs no allocation, one of a host one.
+//! Tests that a network event that matches no built-in rule allocates nothing, and a host event
+//! allocates only twice.
 
 use crate::support::{event, flow, side};
 use detection::rules::{EventView, RuleSet, WindowField, WindowValues};
@@ -14,16 +15,16 @@ thread_local! {
 }
 
 #[expect(unsafe_code, reason = "counting allocations takes an allocator")]
-// SAFETY: hands everything to the system's allocator.
+// SAFETY: all calls are forwarded to the system allocator.
 unsafe impl GlobalAlloc for Counting {
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         let _ = COUNT.try_with(|c| c.set(c.get() + 1));
-        // SAFETY: as required of our caller.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.alloc(layout) }
     }
 
     unsafe fn dealloc(&self, ptr: *mut u8, layout: Layout) {
-        // SAFETY: as required of our caller.
+        // SAFETY: the caller upholds the same contract.
         unsafe { System.dealloc(ptr, layout) }
     }
 }
@@ -47,10 +48,10 @@ fn benign_events_cost_no_allocation() {
     let mut window = WindowValues::default();
     window.set(WindowField::SrcHosts1m, 76.0);
     window.set(WindowField::PairCount, 300.0);
-    // What hundreds of rules ask of a host's record is looked up once, for all of them, and so is
-    // which of them may match.
+    // A host event allocates once for the field lookups shared by hundreds of rules, and once for
+    // the candidate set.
     for (event, allocations) in [(&conn, 0), (&dns, 0), (&http, 0), (&other, 2)] {
-        // The first event of a kind works out its route.
+        // The first event of each kind computes its route.
         assert!(set.matches(&EventView::new(event, &window, b"raw")).is_empty());
         let before = COUNT.with(Cell::get);
         assert!(set.matches(&EventView::new(event, &window, b"raw")).is_empty());

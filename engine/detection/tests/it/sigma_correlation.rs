@@ -1,5 +1,5 @@
-//! The eight kinds of Sigma correlation: what they find, that shards do not matter, that the
-//! answers are rsigma's, and that state stays bounded.
+//! Tests of the eight Sigma correlation types: detection, independence from sharding, parity with
+//! rsigma, and bounded state.
 
 use crate::support::{event, flow, side};
 use detection::rules::{
@@ -47,7 +47,7 @@ fn correlation(name: &str, kind: &str, rules: &str, condition: &str) -> String {
     )
 }
 
-/// Base rules and one correlation of each kind.
+/// Returns the base rules and one correlation of each type.
 fn eight_kinds() -> String {
     let failure_then_success = "base_failure, base_success";
     let mut yaml = BASE.to_owned();
@@ -85,7 +85,7 @@ fn logon(secs: i64, src: &str, outcome: Outcome) -> Event {
     e
 }
 
-/// Flows and logons of a few sources, in time order.
+/// Generates flows and logons from a few sources, in time order.
 fn traffic(seed: u64, count: usize) -> Vec<Event> {
     let mut rng = Rng::new(seed);
     let mut secs = 1_000;
@@ -115,15 +115,14 @@ fn in_order(set: &RuleSet, events: &[Event]) -> Vec<RuleHit> {
     events.iter().filter_map(|e| input(set, e)).flat_map(|i| correlator.feed(&i)).collect()
 }
 
-/// As `in_order`, but every event is matched by one of four shards, whose parts arrive in any
-/// order.
+/// Like `in_order`, but spreads the events over four shards whose parts arrive in random order.
 fn over_four_shards(set: &RuleSet, events: &[Event], seed: u64) -> Vec<RuleHit> {
     let mut rng = Rng::new(seed);
     let mut parts: Vec<(u64, Vec<(u32, CorrelationInput)>)> = Vec::new();
     for (sequence, batch) in events.chunks(16).enumerate() {
         let mut of_shard = vec![Vec::new(); 4];
         for (row, event) in batch.iter().enumerate() {
-            // By destination or source, so that the groups of correlations are split over shards.
+            // Mix entity-based and random sharding, so that correlation groups span shards.
             let shard = if rng.chance(0.5) { event.entity().id().shard(4) } else { rng.below(4) };
             of_shard[shard].extend(input(set, event).map(|i| (row as u32, i)));
         }
@@ -160,12 +159,12 @@ fn every_kind_fires_the_same_over_one_shard_and_four() {
     assert_eq!(fired.len(), 8, "{fired:?}");
 }
 
-/// rsigma's own correlation engine is the reference: it is exact as long as nothing is bounded.
+/// rsigma's correlation engine is the reference. It is exact as long as no limit is reached.
 #[test]
 fn answers_are_those_of_the_reference_engine() {
     let yaml = eight_kinds();
     let set = load(&yaml);
-    // The reference looks a temporal rule up by id where a correlation names it.
+    // The reference resolves the rules of a temporal correlation by ID, not by name.
     let by_id = yaml
         .replace("base_failure, base_success", "BF, BS")
         .replace("BF", "00000000-0000-0000-0000-00000000000b")
@@ -180,7 +179,8 @@ fn answers_are_those_of_the_reference_engine() {
             let view = EventView::new(&event, &quiet, &[]);
             let is_flow = matches!(event.body, Body::Flow(_));
             let detections = reference.evaluate(&view);
-            // The reference does not route; status and port tell the classes apart here.
+            // The reference does not route by log source, but status and port separate the classes
+            // here.
             assert!(detections.iter().all(|d| (d.header.rule_title == "Base flow") == is_flow));
             let mut want: Vec<(String, String)> = reference
                 .process_with_detections(&view, detections, event.time.secs())
@@ -207,7 +207,7 @@ fn answers_are_those_of_the_reference_engine() {
 fn correlations_of_correlations_and_silent_rules() {
     let chain = correlation("guessed", "event_count", "base_failure", "  condition: { gte: 3 }\n")
         + &correlation("twice", "event_count", "guessed", "  condition: { gte: 2 }\n");
-    // A correlation may stand before what it counts.
+    // A correlation may precede the rules that it refers to.
     let set = load(&(BASE.to_owned() + &chain));
     let mut correlator = Correlator::new(&set);
     let mut titles = Vec::new();
@@ -219,7 +219,7 @@ fn correlations_of_correlations_and_silent_rules() {
         let hits = correlator.feed(&matched.correlation.unwrap());
         titles.push(hits.iter().map(|h| h.title.to_string()).collect::<Vec<_>>());
     }
-    // The inner one is silent too; the outer one holds from its second firing on.
+    // The inner correlation is silent too. The outer one holds from the inner one's second firing.
     assert_eq!(
         titles,
         [vec![], vec![], vec![], vec!["twice".to_owned()], vec!["twice".to_owned()]]
@@ -265,7 +265,7 @@ fn a_million_groups_and_a_flood_stay_bounded() {
     assert!(most <= 65_536, "{most}");
     assert!(correlator.counts().evicted_groups > 900_000);
 
-    // One group of every kind: as many entries as its limit, however long the flood.
+    // One group of each type must stay within its entry limit, however long the flood.
     let set = load(&eight_kinds());
     let mut correlator = Correlator::new(&set);
     let one = input(&set, &event(0, 5)).unwrap();

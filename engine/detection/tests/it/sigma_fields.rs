@@ -1,5 +1,5 @@
-//! Rules reach each field of a record by the name that its product gives it, wherever reading put
-//! it.
+//! Tests that rules can reach every field of a record by its product's native name, wherever the
+//! parser stored it.
 
 use crate::support::events;
 use detection::rules::{EventView, WindowValues};
@@ -84,7 +84,7 @@ const ZEEK: &str = r#"
  "service": "krbtgt", "cipher": "rc4-hmac", "success": true}
 "#;
 
-/// Each value of a record with its dotted name; of a list, every item.
+/// Collects each value in a record with its dotted name. Lists contribute every item.
 fn values(json: &Json, name: &str, out: &mut Vec<(String, Json)>) {
     match json {
         Json::Object(members) => members.iter().for_each(|(member, value)| {
@@ -119,7 +119,7 @@ fn every_field_is_reached_by_its_own_name() {
             values(&record, "", &mut fields);
             for (name, wanted) in fields {
                 let found = view.get_field(&name);
-                // Rules ask for parts of a time, whose text differs between sensors.
+                // Timestamp formats differ between sensors, and rules use only their components.
                 let is_time = matches!(&*name, "ts" | "timestamp");
                 let same = found.as_ref().is_some_and(|found| is_time || says(found, &wanted));
                 assert!(same, "{}: {name} is {found:?}, not {wanted}", read[0].origin.service);

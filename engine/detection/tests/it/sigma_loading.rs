@@ -1,9 +1,9 @@
-//! What a rule asks for and cannot have is told with the rule and the reason, and costs no other
-//! rule anything.
+//! Tests that unsupported rule features are reported with the rule and the reason, and do not
+//! affect other rules.
 
 use detection::rules::{LoadProblem, RuleSet};
 
-/// A rule with this title and detection.
+/// Builds a rule with the given title and detection.
 fn rule(title: &str, detection: &str) -> String {
     format!(
         "title: {title}\nlogsource:\n  product: windows\n  service: security\ndetection:\n  \
@@ -44,7 +44,7 @@ fn one_document_costs_the_others_nothing() {
     assert_eq!(problems.len(), 1, "{problems:?}");
     assert!(problems[0].reason.starts_with("Broken: ") && !problems[0].reason.contains('\n'));
 
-    // What these documents say together stays together.
+    // Documents that depend on each other are parsed together.
     let global = "action: global\nlogsource: {product: x}\nlevel: low\n";
     let short = |title| format!("title: {title}\ndetection: {{s: {{a: b}}, condition: s}}\n");
     let (titles, problems) = load(&format!("{global}---\n{}---\n{}", short("A"), short("B")));

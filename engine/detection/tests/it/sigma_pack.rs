@@ -1,5 +1,5 @@
-//! The shipped rules: each is complete, loads, fires on what it is about and not on what is
-//! ordinary.
+//! Tests that each built-in rule is complete, loads, fires on its attack and stays quiet on benign
+//! events.
 
 use crate::support::flow;
 use crate::support::pack_cases::{Case, attacks, auth_case, ordinary, tcp};
@@ -28,7 +28,7 @@ fn every_rule_is_complete() {
         let technique = tags.iter().any(|t| {
             t.strip_prefix("attack.t").is_some_and(|n| n.starts_with(|c: char| c.is_ascii_digit()))
         });
-        // A foreign alert's technique is its signature's to tell.
+        // For a third-party alert, the technique depends on its signature.
         let foreign = tags == ["watchfire.signature"] && title.starts_with("Suricata alert");
         assert!(technique != foreign, "{title}: a technique");
     };
@@ -58,7 +58,7 @@ fn every_stateless_rule_fires_on_its_attack() {
     let (set, _) = RuleSet::load(true, &[]);
     let attacks = attacks();
     let base = ["Connection attempt without an answer", "ssh session of unknown outcome"];
-    // Files in sub-folders have their cases beside them.
+    // Rules in subdirectories have their own case files.
     let ours = |r: &RuleInfo<'_>| !r.correlation && !r.file.contains('/');
     for rule in set.rules().filter(|r| ours(r) && !base.contains(&r.title)) {
         let case = attacks.get(rule.title).unwrap_or_else(|| panic!("no case: {}", rule.title));
@@ -115,7 +115,8 @@ fn a_hit_says_what_its_source_is_to_the_others() {
     assert_eq!(role(&window).as_deref(), Some("web proxy"));
 }
 
-/// Feeds events through matching and correlation; titles of the correlations that fired.
+/// Runs events through matching and correlation, and returns the titles of the correlations that
+/// fired.
 fn correlated(events: impl Iterator<Item = Event>) -> BTreeSet<String> {
     let (set, _) = RuleSet::load(true, &[]);
     let mut correlator = Correlator::new(&set);

@@ -1,5 +1,5 @@
-//! Every public SigmaHQ positive whose rule is at hand must fire through our own event view and
-//! routing. Skipped where the data is absent.
+//! Tests that every public SigmaHQ positive sample whose rule is available fires through
+//! Watchfire's event view and routing. Skipped if the data is absent.
 
 use crate::support::{data, events, files_under};
 use detection::rules::{EventView, RuleSet, WindowValues};
@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-/// Rules by the folder's `info.yml`: the ids that its positives are of.
+/// Returns the rule IDs listed in a sample directory's `info.yml`.
 fn rule_ids(info: &str) -> Vec<String> {
     let mut in_rules = false;
     let mut ids = Vec::new();

@@ -1,34 +1,34 @@
-//! A mixture laid out for scoring: components in lanes, constants folded, idle components dropped.
+//! A mixture laid out for scoring: components in SIMD lanes, constants folded, empty components
+//! dropped.
 //!
-//! The density is that of Gaussians at the posterior's means (weight, mean, inverse expected
-//! precision); the Student tails of the exact predictive density would cost a logarithm for each
-//! column and component. Plain arithmetic in one fixed order: the same bits on every machine.
+//! The density uses Gaussians at the posterior means (weight, mean, inverse expected precision).
+//! The exact Student's t predictive density would cost a logarithm per column and component. The
+//! arithmetic is plain and in a fixed order, so results are bit-identical on every machine.
 
 use super::mixture::{Mixture, Statistics};
 use crate::detectors::sequence::math;
 
-/// Components side by side.
+/// Number of components processed in parallel.
 const LANES: usize = 8;
 
-/// A component of fewer rows than this has been emptied by the prior, and is not scored.
+/// A component with fewer rows has been emptied by the prior and is not scored.
 const ROWS_LEAST: f64 = 0.5;
 
-/// The log-density of lanes without a component.
+/// The log-density of unused lanes.
 const NOTHING: f32 = -1e30;
 
-/// Components that matter, in lanes.
+/// The active components of a mixture, grouped into lanes.
 #[derive(Clone, Debug)]
 pub struct Density {
     /// Indices of the components in the statistics.
     pub active: Vec<usize>,
     constants: Vec<[f32; LANES]>,
-    /// Mean and half the precision, column by column within a group of lanes.
+    /// Mean and half precision, by column within each group of lanes.
     terms: Vec<([f32; LANES], [f32; LANES])>,
     columns: usize,
 }
 
 impl Density {
-    /// Lays out a mixture.
     pub fn new(mixture: &Mixture, statistics: &Statistics) -> Self {
         let columns = statistics.columns;
         let active: Vec<usize> =
@@ -55,13 +55,13 @@ impl Density {
         Self { active, constants, terms, columns }
     }
 
-    /// Everything is a finite number.
+    /// Returns `true` if all parameters are finite.
     pub fn is_finite(&self) -> bool {
         let terms = self.terms.iter().flat_map(|(m, h)| m.iter().chain(h));
         self.constants.as_flattened().iter().chain(terms).all(|x| x.is_finite())
     }
 
-    /// ln(weight · density) of each active component, in groups of lanes; `logs` is overwritten.
+    /// Overwrites `logs` with ln(weight · density) of each active component, in groups of lanes.
     #[inline]
     fn joint(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) {
         logs.clear();
@@ -78,7 +78,7 @@ impl Density {
         }
     }
 
-    /// −ln of the density at `row`; 0 when there is no component at all.
+    /// Returns −ln of the density at `row`, or 0 if there are no components.
     #[inline]
     pub fn surprise(&self, row: &[f32], logs: &mut Vec<[f32; LANES]>) -> f32 {
         if self.active.is_empty() {
@@ -101,7 +101,7 @@ impl Density {
         -(most + math::ln(sums.iter().sum()))
     }
 
-    /// Each active component's part in `row`, in the order of `active`.
+    /// Returns each active component's responsibility for `row`, in the order of `active`.
     pub fn parts(&self, row: &[f32]) -> Vec<f64> {
         let mut logs = Vec::new();
         self.joint(row, &mut logs);

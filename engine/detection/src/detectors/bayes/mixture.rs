@@ -1,70 +1,68 @@
-//! Variational Bayesian mixture of Gaussians with diagonal covariances (Bishop 2006, chapter 10.2):
-//! a Dirichlet prior over weights which empties components that the data does not need, and a
-//! normal-gamma prior over each mean and precision. Seeded by k-means++ (Arthur, Vassilvitskii
-//! 2007).
+//! Variational Bayesian Gaussian mixture with diagonal covariances (Bishop 2006, chapter 10.2). A
+//! Dirichlet prior on the weights empties unneeded components, and each mean and precision has a
+//! normal-gamma prior. Initialization uses k-means++ (Arthur and Vassilvitskii 2007).
 //!
-//! All that is kept of the rows are sufficient statistics: from them alone the parameters follow,
-//! and further rows can be added. Not here: fast scoring (`density`) and categories (`mod`).
+//! Only sufficient statistics are stored. They determine the parameters and can absorb more rows.
+//! Fast scoring is in `density`, and categories are handled in the parent module.
 
 use super::special::digamma;
 use serde::{Deserialize, Serialize};
 use threat::entropy::Rng;
 
-/// Components at most: on flows and tables more did not help, and scoring stays under a
-/// microsecond.
+/// Maximum number of components. More did not help on flows or tables, and this keeps scoring under
+/// a microsecond.
 pub const COMPONENTS: usize = 48;
 
-/// A component needs some rows of its own to start from.
+/// Minimum number of training rows per initial component.
 const ROWS_PER_COMPONENT: usize = 10;
 
-/// Rows learnt from; a seeded sample of larger sets, so that learning takes about a second.
+/// Larger training sets are sampled down to this size with the seed, so training takes about a
+/// second.
 const ROWS: usize = 20_000;
 
-/// Passes at most.
 const PASSES: usize = 60;
 
-/// Gain in mean log-likelihood a row under which passes end.
+/// Training stops when the mean log-likelihood per row improves by less than this.
 const GAIN: f64 = 1e-3;
 
-/// Passes of k-means before the first variational one.
+/// Number of k-means iterations before the first variational one.
 const KMEANS_PASSES: usize = 5;
 
-/// Added to each component's variance, in standardised units: columns that are nearly constant in
-/// training must not make every later change infinitely unlikely.
+/// Added to each component's variance, in standardized units, so that a change in a nearly constant
+/// column is not infinitely unlikely.
 const VARIANCE_FLOOR: f64 = 0.1;
 
-/// Rate of the gamma prior of a component's precision. Its shape is half the number of columns: the
-/// diagonal case of a Wishart prior with unit scale and the fewest degrees of freedom that it can
-/// have. A wider prior lets components of a few outlying rows cover much of the space.
+/// Rate of the gamma prior on a component's precision. The shape is half the number of columns,
+/// which is the diagonal case of a Wishart prior with unit scale and minimal degrees of freedom. A
+/// wider prior lets components with a few outliers cover much of the space.
 const PRIOR_RATE: f64 = 0.5;
 
-/// Prior rows behind a component's mean, at 0, the mean of standardised columns.
+/// Pseudo-count of the prior on a component's mean. The prior mean is 0, as columns are
+/// standardized.
 const PRIOR_MEAN_ROWS: f64 = 1.0;
 
-/// A component this much (in nats) under the best has no part in a row.
+/// A component this many nats below the best has zero responsibility for a row.
 const NO_PART: f64 = -40.0;
 
-/// Sums over rows, weighted by each component's part in them.
+/// Sufficient statistics: sums over rows, weighted by each component's responsibility.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Statistics {
-    /// Columns.
     pub columns: usize,
-    /// Rows of each component.
+    /// Effective number of rows in each component.
     pub rows: Vec<f64>,
-    /// Σ x, a row of columns for each component.
+    /// Σ x, as `components x columns`.
     pub sum: Vec<f64>,
-    /// Σ x², likewise.
+    /// Σ x², as `components x columns`.
     pub squares: Vec<f64>,
 }
 
 impl Statistics {
-    /// Zero.
     pub fn new(components: usize, columns: usize) -> Self {
         let zeros = vec![0.0; components * columns];
         Self { columns, rows: vec![0.0; components], sum: zeros.clone(), squares: zeros }
     }
 
-    /// Adds a share of a row to a component.
+    /// Adds `row` to `component` with weight `share`.
     fn add(&mut self, component: usize, share: f64, row: &[f64]) {
         self.rows[component] += share;
         let at = component * self.columns;
@@ -75,7 +73,7 @@ impl Statistics {
         }
     }
 
-    /// What is wrong with statistics that were read from somewhere.
+    /// Validates deserialized statistics and returns the first problem, if any.
     pub fn problem(&self) -> Option<&'static str> {
         let wanted = self.rows.len().checked_mul(self.columns);
         if wanted != Some(self.sum.len()) || wanted != Some(self.squares.len()) {
@@ -94,7 +92,7 @@ impl Statistics {
         None
     }
 
-    /// Fades these by `keep` and adds `other`.
+    /// Scales these statistics by `decay` and adds `other`.
     pub fn fold(&mut self, keep: f64, other: &Self) {
         let pairs = [
             (&mut self.rows, &other.rows),
@@ -107,12 +105,11 @@ impl Statistics {
     }
 }
 
-/// The posterior of one component's column, by its means.
+/// Posterior expectations for one column of one component.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Column {
-    /// Mean.
     pub mean: f64,
-    /// Variance: the inverse of the expected precision.
+    /// The inverse of the expected precision.
     pub variance: f64,
     /// Expected logarithm of the precision.
     pub log_precision: f64,
@@ -120,22 +117,22 @@ pub struct Column {
     pub spread: f64,
 }
 
-/// A mixture: what follows from statistics.
+/// The mixture posterior derived from sufficient statistics.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Mixture {
     /// Expected weight of each component.
     pub weight: Vec<f64>,
     /// Expected logarithm of each weight.
     pub log_weight: Vec<f64>,
-    /// Variance of each mean in units of the component's own variance.
+    /// Variance of each mean, relative to the component's own variance.
     pub doubt: Vec<f64>,
-    /// Columns of the components, component by component.
+    /// Per-column parameters, as `components x columns`.
     pub columns: Vec<Column>,
     width: usize,
 }
 
 impl Mixture {
-    /// The posterior of statistics (Bishop 10.58 to 10.66 with diagonal precisions).
+    /// Computes the posterior (Bishop 10.58 to 10.66, with diagonal precisions).
     pub fn of(statistics: &Statistics) -> Self {
         let components = statistics.rows.len();
         let prior = 1.0 / components.max(1) as f64;
@@ -172,8 +169,8 @@ impl Mixture {
         }
     }
 
-    /// From each component's distance in `parts` to its share of the row (Bishop 10.46); returns
-    /// the logarithm of what the shares summed to.
+    /// Converts each component's distance in `parts` to its responsibility, in place (Bishop
+    /// 10.46). Returns the log of the normalizer.
     fn responsibilities(base: &[f64], parts: &mut [f64]) -> f64 {
         parts.iter_mut().zip(base).for_each(|(part, base)| *part = base - 0.5 * *part);
         let most = parts.iter().copied().fold(f64::NEG_INFINITY, f64::max);
@@ -187,7 +184,8 @@ impl Mixture {
         most + sum.ln()
     }
 
-    /// Statistics of the rows under this mixture, and their mean log-likelihood.
+    /// Runs the E-step. Returns the statistics of `rows` under this mixture and their mean
+    /// log-likelihood.
     pub fn expect(&self, rows: &[f64]) -> (Statistics, f64) {
         let components = self.weight.len();
         let base: Vec<f64> = (0..components)
@@ -222,8 +220,8 @@ impl Mixture {
     }
 }
 
-/// For each column, a value of all components: these are then worked on several at once, and each
-/// one's sum keeps its order.
+/// Transposes a per-component value to column-major order. Components can then be vectorized
+/// without changing the summation order of any one of them.
 fn by_column<T>(all: &[T], width: usize, value: impl Fn(&T) -> f64) -> Vec<Vec<f64>> {
     (0..width).map(|column| all.iter().skip(column).step_by(width).map(&value).collect()).collect()
 }
@@ -232,7 +230,7 @@ fn distance(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(x, y)| (x - y) * (x - y)).sum()
 }
 
-/// Centres by k-means++, then the statistics of a few passes of k-means.
+/// Picks centres with k-means++ and returns the statistics after a few k-means iterations.
 fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Statistics {
     let row = |r: usize| &rows[r * width..(r + 1) * width];
     let count = rows.len() / width;
@@ -277,7 +275,7 @@ fn seeded(rows: &[f64], width: usize, components: usize, rng: &mut Rng) -> Stati
     statistics
 }
 
-/// Fits a mixture to rows of `width` standardised columns, one row after another in `rows`.
+/// Fits a mixture to row-major `rows` of `width` standardized columns.
 pub fn fit(rows: &[f64], width: usize, seed: u64) -> Statistics {
     let count = rows.len().checked_div(width).unwrap_or(0);
     if count == 0 {

@@ -1,10 +1,11 @@
-//! Hybrid Bayes: how unlikely are an event's amounts and kinds among benign ones?
+//! Hybrid Bayesian detector: scores how unlikely an event's volumes and categories are under benign
+//! traffic.
 //!
-//! The amounts (the schema's volumes) have the density of a variational mixture of Gaussians
-//! (`mixture`, laid out for scoring in `density`); the kinds come as surprisals under
-//! Dirichlet-smoothed frequencies from the encoder, of which the greatest counts: score = −ln
-//! p(amounts) + 5 · max surprisal. `posterior` is the labelled side: it names threats and says how
-//! sure it is. Not here: the encoder, and calibration.
+//! Volumes are modelled by a variational Gaussian mixture (`mixture`, laid out for scoring in
+//! `density`). Categories arrive from the encoder as surprisals under Dirichlet-smoothed
+//! frequencies, and only the largest counts: score = −ln p(volumes) + 5 · max surprisal.
+//! `posterior` is the supervised part, which classifies findings and quantifies its confidence.
+//! Encoding and calibration live elsewhere.
 
 pub mod density;
 pub mod mixture;
@@ -26,7 +27,7 @@ use std::sync::Arc;
 use text::{one_in, share};
 use threat::{DetectorKind, codec};
 
-/// The catalogue's line.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Bayes,
     summary: "amounts of low density, or a kind of event seldom seen, among benign events",
@@ -35,23 +36,24 @@ pub const ENTRY: Entry = Entry {
     decode: |bytes| Ok(Arc::new(Bayes::decode(bytes)?)),
 };
 
-/// Version of the artifact's bytes.
+/// Artifact format version.
 const FORMAT: u8 = 1;
 
-/// Fewer rows give no density.
+/// Minimum number of rows for a density estimate.
 const ROWS_LEAST: usize = 50;
 
-/// Weight of the greatest surprisal beside the density: anything from 4 to 20 does as well on
-/// flows. Summed surprisals do not: kinds go together, and a sum counts one oddity many times.
+/// Weight of the largest surprisal relative to the density. Any value from 4 to 20 performs equally
+/// on flows. Summing surprisals performs worse, because correlated categories count one anomaly
+/// several times.
 const SURPRISAL_WEIGHT: f32 = 5.0;
 
-/// Standard deviations beyond which an amount is no odder.
+/// Values are clipped at this many standard deviations.
 const CLIP: f32 = 20.0;
 
-/// Columns that an explanation names.
+/// Number of columns named in an explanation.
 const SHOWN: usize = 3;
 
-/// A trained density of benign events.
+/// A trained density model of benign events.
 #[derive(Clone, Debug)]
 pub struct Bayes {
     content: Artifact,
@@ -59,24 +61,24 @@ pub struct Bayes {
     density: Density,
 }
 
-/// What the artifact holds; everything else follows from it.
+/// The serialized model. Everything else is derived from it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Artifact {
-    /// Encoded columns of a row.
+    /// Number of encoded columns.
     width: usize,
-    /// Of these the first so many are numeric.
+    /// Number of leading columns that are numeric.
     numeric: usize,
-    /// The numeric columns that the mixture reads, ascending.
+    /// The numeric columns that the mixture models, ascending.
     columns: Vec<usize>,
-    /// Of the mixture.
+    /// Sufficient statistics of the mixture.
     statistics: Statistics,
-    /// Rows behind `surprisal`, which fade as the mixture's do.
+    /// Number of rows summed in `surprisal`. It decays at the same rate as the mixture statistics.
     rows: f64,
-    /// Sum of the rows' greatest surprisals.
+    /// Sum of each row's largest surprisal.
     surprisal: f64,
 }
 
-/// The numeric columns that are modelled: volumes, or all where the schema names none.
+/// Returns the numeric columns to model: the volumes, or all of them if the schema has no volumes.
 fn modelled(schema: &Schema) -> Vec<usize> {
     let volumes = schema.volumes();
     if volumes.is_empty() { (0..schema.numeric.len()).collect() } else { volumes }
@@ -87,10 +89,11 @@ fn invalid(reason: &str) -> Error {
 }
 
 impl Bayes {
-    /// Learns the density of benign rows.
+    /// Fits the density of benign rows.
     ///
     /// # Errors
-    /// [`Error::TooFewRows`], or [`Error::Width`] when the rows are not encoded or have no columns.
+    /// Returns [`Error::TooFewRows`], or [`Error::Width`] if the rows are not encoded or have no
+    /// columns.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let (rows, width) = (block.len(), block.schema.width());
         if rows < ROWS_LEAST {
@@ -115,12 +118,12 @@ impl Bayes {
         Self { density: Density::new(&mixture, &content.statistics), mixture, content }
     }
 
-    /// This model after further benign rows: what it learnt before counts `keep` (0 to 1) of what
-    /// it did. One variational step from the kept statistics, without the old rows. No rows change
-    /// nothing.
+    /// Returns this model updated with more benign rows, after scaling the existing statistics by
+    /// `decay` (0 to 1). Takes one variational step and does not need the old rows. An empty block
+    /// changes nothing.
     ///
     /// # Errors
-    /// [`Error::Width`] when the rows are of another schema.
+    /// Returns [`Error::Width`] if the rows have a different schema.
     pub fn absorb(&self, block: &Block, keep: f64) -> Result<Self, Error> {
         let mut content = self.content.clone();
         let amounts = content.amounts(block)?;
@@ -139,7 +142,7 @@ impl Bayes {
     /// Loads an artifact.
     ///
     /// # Errors
-    /// [`Error::Codec`] or [`Error::Invalid`] when the bytes are no such model.
+    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let content: Artifact = codec::decode(FORMAT, bytes)?;
         if let Some(problem) = content.statistics.problem() {
@@ -161,12 +164,12 @@ impl Bayes {
         if model.density.is_finite() { Ok(model) } else { Err(invalid("density is not finite")) }
     }
 
-    /// Components that the prior left in use.
+    /// Returns the number of components that the prior left active.
     pub fn components(&self) -> usize {
         self.density.active.len()
     }
 
-    /// Mean of the greatest surprisal of benign rows.
+    /// Returns the mean of the largest surprisal over benign rows.
     fn usual_surprisal(&self) -> f32 {
         (self.content.surprisal / self.content.rows) as f32
     }
@@ -178,7 +181,7 @@ impl Artifact {
         if expected == got { Ok(()) } else { Err(Error::Width { expected, got }) }
     }
 
-    /// The modelled columns of all rows, clipped, row by row.
+    /// Returns the clipped modelled columns of all rows, in row-major order.
     fn amounts(&self, block: &Block) -> Result<Vec<f64>, Error> {
         self.check(block)?;
         let mut all = Vec::with_capacity(block.len() * self.columns.len());
@@ -196,7 +199,8 @@ impl Artifact {
         row.extend(self.columns.iter().map(|&c| encoded[c].clamp(-CLIP, CLIP)));
     }
 
-    /// The column of the greatest surprisal and that surprisal; `None` without categories.
+    /// Returns the column with the largest surprisal and its value, or `None` if there are no
+    /// categories.
     #[inline]
     fn greatest(&self, encoded: ArrayView1<'_, f32>) -> Option<(usize, f32)> {
         let mut best = None;
@@ -209,7 +213,7 @@ impl Artifact {
         best
     }
 
-    /// Sum over rows of the greatest surprisal.
+    /// Returns the sum of each row's largest surprisal.
     fn surprisals(&self, block: &Block) -> f64 {
         let greatest = |row| self.greatest(row).map_or(0.0, |(_, s)| f64::from(s));
         block.encoded.outer_iter().map(greatest).sum()
@@ -225,8 +229,8 @@ impl Bayes {
         density + SURPRISAL_WEIGHT * kind
     }
 
-    /// The component that has most of the row, in words: how many benign events it stands for, and
-    /// the amounts that are unusual even there.
+    /// Describes the component with the highest responsibility for the row: its share of benign
+    /// events, and the values that are unusual even within it.
     fn closest(&self, row: &Observed<'_>, amounts: &[f32]) -> Option<String> {
         if amounts.is_empty() {
             return None;
@@ -264,9 +268,9 @@ impl Model for Bayes {
         Box::new(BayesScorer { model: self, scratch: Scratch::default() })
     }
 
-    /// Exact: with the parts r of the components, −ln p = Σ r (−ln density − ln weight + ln r). A
-    /// column's share is its term less what it is on average over the benign rows of those
-    /// components; these averages, and how rare the components are, make up the base.
+    /// The attribution is exact. With responsibilities r, −ln p = Σ r (−ln density − ln weight + ln
+    /// r). A column contributes its term minus that term's mean over the components' benign rows.
+    /// Those means and the components' rarity form the base.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         if self.content.check(block).is_err() {
             return Explanation::default();
@@ -303,7 +307,7 @@ impl Model for Bayes {
         Explanation { score, base, contributions, unattributed, ..Default::default() }
     }
 
-    /// The benign events whose amounts come closest, and the rarest kind of value.
+    /// Describes the closest group of benign events and the rarest categorical value.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         if self.content.check(row.block).is_err() {
             return Vec::new();
@@ -328,14 +332,14 @@ impl Model for Bayes {
     }
 }
 
-/// Buffers that live as long as a scorer.
+/// Buffers reused for the lifetime of a scorer.
 #[derive(Default)]
 struct Scratch {
     row: Vec<f32>,
     logs: Vec<[f32; 8]>,
 }
 
-/// The density at work; it keeps nothing of any entity.
+/// A scorer with no per-entity state.
 struct BayesScorer {
     model: Arc<Bayes>,
     scratch: Scratch,

@@ -1,93 +1,89 @@
-//! Labelled posterior: which class of threat do binned pieces of evidence speak for, and how
-//! surely?
+//! Supervised classifier: the posterior probability of each finding class, given binned evidence.
 //!
-//! Naive Bayes with Dirichlet counts (Murphy 2012, chapter 3.5): conjugate, so each labelled row is
-//! one increment. Beside the classes stands `unknown`, which knows only the prior; it wins where no
-//! class has seen such evidence. Not here: how evidence is binned, and where labels come from.
+//! This is naive Bayes with Dirichlet counts (Murphy 2012, chapter 3.5). The prior is conjugate, so
+//! each labelled row is one increment. An extra `unknown` class has only the prior and wins when no
+//! class has seen the evidence. The caller bins the evidence and supplies the labels.
 
 use super::special::trigamma;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::codec;
 
-/// The name of the class for what no other class explains.
+/// Name of the class for evidence that no other class explains.
 pub const UNKNOWN: &str = "unknown";
 
-/// Classes at most: several times the threat classes that there are.
+/// Maximum number of classes: several times the number of finding classes.
 pub const CLASSES: usize = 64;
 
-/// Pieces of evidence at most.
+/// Maximum number of evidence features.
 pub const PIECES: usize = 64;
 
-/// Bins of one piece of evidence at most.
+/// Maximum number of bins per evidence feature.
 pub const BINS: u32 = 4_096;
 
-/// Prior rows in each bin (Jeffreys).
+/// Pseudo-count of each bin (Jeffreys prior).
 const BIN_PRIOR: f64 = 0.5;
 
-/// Prior rows of each class, and of `unknown`, which never gets others.
+/// Pseudo-count of each class. It is the only count that `unknown` ever has.
 const CLASS_PRIOR: f64 = 1.0;
 
-/// Standard deviations on each side of an interval of 95%.
+/// The z-score of a two-sided 95% interval.
 const WIDTH: f64 = 1.959_964;
 
-/// Probabilities stay so far from 0 and 1, so that their logit exists.
+/// Probabilities stay this far from 0 and 1, so that their logit is finite.
 const EDGE: f64 = 1e-12;
 
-/// Version of the encoded bytes.
+/// Encoding format version.
 const FORMAT: u8 = 1;
 
-/// Why labelled evidence was refused.
+/// An error from the supervised classifier.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Another number of pieces than the posterior was made for.
+    /// The evidence has the wrong number of features.
     #[error("evidence has {got} pieces, expected {expected}")]
     Pieces {
-        /// Wanted.
         expected: usize,
-        /// Given.
         got: usize,
     },
-    /// No room for another class, or `unknown`, which cannot be taught.
+    /// The class limit is reached, or the class is `unknown`, which cannot be trained.
     #[error("cannot learn the class {0:?}")]
     Class(String),
-    /// A base rate that is not a positive number.
+    /// The base rate is negative or not finite.
     #[error("{0} rows are no base rate")]
     Rate(f64),
-    /// Over [`PIECES`] or [`BINS`], or a piece without bins.
+    /// The shape exceeds [`MAX_FEATURES`] or [`MAX_BINS`], or a feature has no bins.
     #[error("the shape of the evidence is over its limits")]
     Shape,
-    /// The bytes are no posterior.
+    /// The bytes cannot be decoded.
     #[error("posterior: {0}")]
     Codec(#[from] codec::Error),
-    /// The bytes decode, but counts are negative, not finite or of another shape.
+    /// The bytes decode, but the counts are negative, not finite or of the wrong shape.
     #[error("posterior: counts are invalid")]
     Counts,
 }
 
-/// What is believed of one class.
+/// The posterior probability of one class, with its credible interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Belief {
-    /// Its name.
     pub class: String,
     /// Posterior probability.
     pub mean: f64,
     /// Lower end of the 95% credible interval.
     pub low: f64,
-    /// Upper end.
+    /// Upper end of the 95% credible interval.
     pub high: f64,
 }
 
-/// What one class has seen.
+/// The observation counts of one class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Counts {
-    /// Rows behind its base rate.
+    /// The count that determines the base rate.
     rows: f64,
-    /// Rows in each bin of each piece.
+    /// Counts per feature and bin.
     bins: Vec<Vec<f64>>,
 }
 
-/// Dirichlet counts of each class.
+/// A naive Bayes classifier with Dirichlet counts for each class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Posterior {
     bins: Vec<u32>,
@@ -95,10 +91,10 @@ pub struct Posterior {
 }
 
 impl Posterior {
-    /// Knows nothing yet; `bins[i]` is the number of bins of evidence piece `i`.
+    /// Creates an untrained classifier. `bins[i]` is the number of bins of feature `i`.
     ///
     /// # Errors
-    /// [`Error::Shape`].
+    /// Returns [`Error::Shape`] if the shape exceeds the limits.
     pub fn new(bins: Vec<u32>) -> Result<Self, Error> {
         let fits = bins.len() <= PIECES && bins.iter().all(|b| (1..=BINS).contains(b));
         if fits { Ok(Self { bins, classes: BTreeMap::new() }) } else { Err(Error::Shape) }
@@ -108,10 +104,10 @@ impl Posterior {
         Counts { rows: 0.0, bins: self.bins.iter().map(|&b| vec![0.0; b as usize]).collect() }
     }
 
-    /// Learns one labelled row. A bin that does not exist stands for evidence that is missing.
+    /// Adds one labelled row. An out-of-range bin means that the feature is missing.
     ///
     /// # Errors
-    /// [`Error::Pieces`], [`Error::Class`].
+    /// Returns [`Error::FeatureCount`] or [`Error::Class`].
     pub fn observe(&mut self, label: &str, evidence: &[u32]) -> Result<(), Error> {
         self.check(evidence)?;
         let full = self.classes.len() >= CLASSES && !self.classes.contains_key(label);
@@ -129,11 +125,12 @@ impl Posterior {
         Ok(())
     }
 
-    /// Sets the rows behind a class's base rate and leaves what it knows of evidence as it is: for
-    /// a place where threats are as in training, but rarer or more frequent.
+    /// Sets the count behind a class's base rate and leaves its likelihoods unchanged. This
+    /// corrects for prior shift, where attacks look as they did in training but occur at a
+    /// different rate.
     ///
     /// # Errors
-    /// [`Error::Class`] when nothing is known of the class, [`Error::Rate`].
+    /// Returns [`Error::Class`] if the class is unknown, or [`Error::Rate`] if `rows` is invalid.
     pub fn set_rate(&mut self, label: &str, rows: f64) -> Result<(), Error> {
         if !(rows.is_finite() && rows >= 0.0) {
             return Err(Error::Rate(rows));
@@ -148,14 +145,14 @@ impl Posterior {
         if expected == got { Ok(()) } else { Err(Error::Pieces { expected, got }) }
     }
 
-    /// What the evidence says of each class and of `unknown`, the likeliest first.
+    /// Returns the posterior of each class and of `unknown`, most likely first.
     ///
-    /// The interval comes from the uncertainty of the counts alone: the variance of the logarithm
-    /// of a Dirichlet share is a difference of trigammas, these add up along a class's evidence,
-    /// and the delta method carries them to the logit, where a normal interval is taken.
+    /// The interval reflects only the uncertainty of the counts. The variance of a log Dirichlet
+    /// share is a difference of trigammas. These are summed over the evidence and mapped to the
+    /// logit by the delta method, where a normal interval is taken.
     ///
     /// # Errors
-    /// [`Error::Pieces`].
+    /// Returns [`Error::FeatureCount`] if `evidence` has the wrong length.
     pub fn posterior(&self, evidence: &[u32]) -> Result<Vec<Belief>, Error> {
         self.check(evidence)?;
         let nothing = self.nothing();
@@ -185,18 +182,18 @@ impl Posterior {
         Ok(beliefs)
     }
 
-    /// Canonical bytes.
+    /// Returns the canonical encoding.
     ///
     /// # Errors
-    /// [`Error::Codec`].
+    /// Returns [`Error::Codec`] if encoding fails.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         Ok(codec::encode(FORMAT, self)?)
     }
 
-    /// The posterior of [`Posterior::encode`].
+    /// Decodes the output of [`Posterior::encode`].
     ///
     /// # Errors
-    /// [`Error::Codec`], [`Error::Shape`], [`Error::Counts`].
+    /// Returns [`Error::Codec`], [`Error::Shape`] or [`Error::Counts`].
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let read: Self = codec::decode(FORMAT, bytes)?;
         let shape = Self::new(read.bins.clone())?.nothing();
@@ -211,7 +208,7 @@ impl Posterior {
 }
 
 impl Counts {
-    /// ln(rate · likelihood), up to what all classes share, and its variance.
+    /// Returns ln(rate · likelihood), up to a constant shared by all classes, and its variance.
     fn joint(&self, evidence: &[u32]) -> (f64, f64) {
         let rate = CLASS_PRIOR + self.rows;
         let (mut log, mut variance) = (rate.ln(), trigamma(rate));

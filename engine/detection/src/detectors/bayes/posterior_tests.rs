@@ -1,9 +1,10 @@
-//! Calibration, coverage, prior shift and the unknown class, on simulated truth.
+//! Tests of calibration, coverage, prior shift and the unknown class against simulated ground
+//! truth.
 
 use super::*;
 use threat::entropy::Rng;
 
-/// Classes that draw each piece of evidence from shares of their own.
+/// Simulated classes, each with its own categorical distribution per feature.
 struct Truth {
     names: Vec<&'static str>,
     rate: Vec<f64>,
@@ -65,7 +66,7 @@ fn of<'a>(beliefs: &'a [Belief], class: &str) -> &'a Belief {
     beliefs.iter().find(|b| b.class == class).unwrap()
 }
 
-/// Mean distance between stated and met frequency over ten bins of stated probability.
+/// Returns the expected calibration error over ten probability bins.
 fn calibration_error(posterior: &Posterior, truth: &Truth, rng: &mut Rng) -> f64 {
     let mut bins = [(0.0, 0.0, 0.0); 10];
     for _ in 0..4_000 {

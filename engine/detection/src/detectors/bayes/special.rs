@@ -1,10 +1,10 @@
-//! Digamma and trigamma, by recurrence to large arguments and the asymptotic series there
-//! (Abramowitz, Stegun 6.3.18 and 6.4.12). Within 1e-10 for arguments over 1e-3.
+//! Digamma and trigamma, computed by recurrence up to a large argument and then the asymptotic
+//! series (Abramowitz and Stegun 6.3.18 and 6.4.12). Accurate to 1e-10 for arguments above 1e-3.
 
-/// From here on the series is exact enough.
+/// The series is accurate enough from this argument upward.
 const LARGE: f64 = 10.0;
 
-/// ψ(x), the derivative of ln Γ, for x > 0.
+/// Returns ψ(x), the derivative of ln Γ, for x > 0.
 pub fn digamma(x: f64) -> f64 {
     let (mut x, mut below) = (x, 0.0);
     while x < LARGE {
@@ -16,7 +16,7 @@ pub fn digamma(x: f64) -> f64 {
     below + x.ln() - 0.5 / x - series
 }
 
-/// ψ′(x), the variance of the logarithm of a gamma variable of shape x, for x > 0.
+/// Returns ψ′(x), the variance of the logarithm of a gamma variable with shape x, for x > 0.
 pub fn trigamma(x: f64) -> f64 {
     let (mut x, mut below) = (x, 0.0);
     while x < LARGE {

@@ -1,4 +1,4 @@
-//! What the density finds, that explanations add up, and that artifacts are canonical and checked.
+//! Tests of detection quality, additive explanations, and canonical, validated artifacts.
 
 use super::*;
 use crate::block::History;
@@ -40,7 +40,7 @@ fn block(schema: &Arc<Schema>, rows: &[Vec<f32>]) -> Block {
     }
 }
 
-/// Three clusters in three volumes, a fourth column that is noise, two surprisals.
+/// Generates three clusters in three volume columns, plus a noise column and two surprisals.
 fn benign(count: usize, seed: u64) -> Vec<Vec<f32>> {
     const CENTRES: [[f64; 3]; 3] = [[-1.5, 0.0, 1.0], [0.5, 1.5, -1.0], [1.5, -1.0, 0.5]];
     let mut rng = Rng::new(seed);
@@ -75,7 +75,7 @@ fn scores(model: &Bayes, block: &Block) -> Vec<f32> {
     out.iter().map(number).collect()
 }
 
-/// Share of pairs in which the odd row scores higher.
+/// Returns the fraction of pairs in which the anomalous row scores higher.
 fn auc(benign: &[f32], odd: &[f32]) -> f64 {
     let wins = odd.iter().flat_map(|o| benign.iter().map(move |b| f64::from(u8::from(o > b))));
     wins.sum::<f64>() / (benign.len() * odd.len()) as f64
@@ -86,7 +86,7 @@ fn rows_between_clusters_and_rare_kinds_stand_out() {
     let (schema, model) = trained();
     let usual = scores(&model, &block(&schema, &benign(1_000, 2)));
     let mut rng = Rng::new(5);
-    // Each column alone lies within the benign range: only together they are odd.
+    // Each column is within its benign range. Only the combination is anomalous.
     let between: Vec<Vec<f32>> = (0..300)
         .map(|_| {
             let noise = |rng: &mut Rng| 0.2 * rng.normal() as f32;
@@ -114,7 +114,7 @@ fn the_prior_empties_needless_components() {
     assert!((weight - 1.0).abs() < 1e-9);
     let rows = block(&schema, &benign(500, 9));
     let mean = scores(&model, &rows).iter().sum::<f32>() / 500.0;
-    // Entropy of the truth: ln 3 + 3 (½ ln 2πe·0.04) of clusters, less what the floor costs.
+    // The true entropy is ln 3 + 3 (½ ln 2πe·0.04), apart from the cost of the variance floor.
     assert!(mean.is_finite() && mean < 10.0, "{mean}");
 }
 

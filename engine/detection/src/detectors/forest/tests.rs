@@ -4,7 +4,7 @@ use proptest::prelude::{ProptestConfig, prop, proptest};
 
 const SEED: TrainOptions = TrainOptions { seed: 11 };
 
-/// Benign rows around two centres.
+/// Generates benign rows around two centres.
 fn benign(rows: usize, width: usize, seed: u64) -> Block {
     let mut rng = Rng::new(seed);
     block(rows, width, |_, c| {
@@ -36,7 +36,7 @@ fn scores_are_those_of_the_definition() {
         let paper = 2f64.powf(-lengths / 100.0 / average_path(256));
         assert!((f64::from(got) - (1.0 + paper.log2())).abs() < 1e-5);
     }
-    // Cuts are uniform in value, not in rank, so dense rows lie a little deeper than c(256).
+    // Cuts are uniform in value, not in rank, so dense rows lie slightly deeper than c(256).
     let mean = forest.trees.iter().map(|t| f64::from(t.expected())).sum::<f64>() / 100.0;
     assert!((10.0..13.0).contains(&mean), "{mean}");
 }

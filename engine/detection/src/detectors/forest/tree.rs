@@ -1,26 +1,26 @@
-//! One isolation tree in a fixed shape: eight levels of splits in heap order, then 256 leaf slots.
+//! An isolation tree with a fixed shape: eight levels of splits in heap order, then 256 leaf slots.
 //!
-//! A leaf above the lowest level fills the shape beneath it with idle splits and repeats its path
-//! length in all of its slots. So every row takes eight equal steps, child numbers are arithmetic
-//! instead of pointers, and rows are walked several at a time without a branch between them.
+//! A leaf above the bottom level fills its subtree with no-op splits and repeats its path length in
+//! all of its slots. Every row therefore takes eight identical steps, child indices are computed
+//! arithmetically, and several rows are traversed at once without branches.
 
 use super::FOREST_SAMPLE;
 use serde::{Deserialize, Serialize};
 use threat::entropy::Rng;
 
-/// Levels of splits: the paper's limit, log2 of the sample.
+/// Number of split levels. This is the paper's limit, log2 of the sample size.
 const DEPTH: usize = 8;
-/// Heap positions of splits (the first is unused), and as many leaf slots.
+/// Number of heap positions for splits (position 0 is unused), and also of leaf slots.
 const SLOTS: usize = 1 << DEPTH;
-/// Rows walked side by side: enough to hide the latency of a step's two dependent loads.
+/// Number of rows traversed together: enough to hide the latency of a step's two dependent loads.
 pub(super) const LANES: usize = 8;
-/// Marks a leaf among the stored columns.
+/// Marks a leaf in the stored column list.
 const LEAF: u8 = u8::MAX;
 
 const _: () = assert!(FOREST_SAMPLE == SLOTS);
 
-/// A split: a row goes right when its column reaches the threshold. Idle when the threshold is
-/// infinite.
+/// A split. A row goes right if its value is at least the threshold. An infinite threshold is a
+/// no-op.
 #[derive(Clone, Copy, Debug)]
 struct Node {
     threshold: f32,
@@ -29,7 +29,7 @@ struct Node {
 
 const IDLE: Node = Node { threshold: f32::INFINITY, column: 0 };
 
-/// A tree ready to be walked.
+/// A tree laid out for traversal.
 #[derive(Debug)]
 pub(super) struct Tree {
     /// Splits in heap order: the children of `i` are `2i` and `2i + 1`, the root is 1.
@@ -38,42 +38,41 @@ pub(super) struct Tree {
     lengths: Box<[f32; SLOTS]>,
     /// Mean path length of the sample's rows at each split, by heap position.
     expected: Box<[f32; SLOTS]>,
-    /// Sample rows in each leaf, at its first slot; 0 elsewhere.
+    /// Number of sample rows in each leaf, stored at the leaf's first slot. Other slots are 0.
     sizes: Box<[u16; SLOTS]>,
 }
 
-/// A tree in an artifact, in preorder.
+/// The serialized form of a tree, in preorder.
 #[derive(Serialize, Deserialize)]
 pub(super) struct StoredTree {
     /// The column of each split, or [`LEAF`].
     columns: Vec<u8>,
     /// The threshold of each split.
     thresholds: Vec<f32>,
-    /// The sample rows in each leaf.
+    /// The number of sample rows in each leaf.
     sizes: Vec<u16>,
 }
 
-/// A step of a row's path.
+/// One step on a row's path.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Step {
-    /// Column of the split.
     pub column: usize,
-    /// Its threshold.
     pub threshold: f32,
-    /// The row went right.
+    /// Whether the row went right.
     pub right: bool,
-    /// How much the expected path length changed by it.
+    /// The change in expected path length.
     pub change: f32,
-    /// Sample rows that went the same way.
+    /// Number of sample rows that took the same branch.
     pub rows: u32,
 }
 
-/// c(n): mean path length of an unsuccessful search in a binary search tree of `n` rows.
+/// Returns c(n), the mean path length of an unsuccessful search in a binary search tree of `n`
+/// rows.
 pub(super) fn average_path(n: usize) -> f64 {
     if n < 2 {
         return 0.0;
     }
-    // The harmonic number itself, as the sample is small; the paper approximates it.
+    // The sample is small, so use the exact harmonic number instead of the paper's approximation.
     let harmonic: f64 = (1..n).map(|i| 1.0 / i as f64).sum();
     2.0 * harmonic - 2.0 * (n - 1) as f64 / n as f64
 }
@@ -101,7 +100,7 @@ impl Tree {
             open.push((start + left, end, depth + 1));
             open.push((start, start + left, depth + 1));
         }
-        // A tree that was grown by these rules is whole.
+        // A tree grown by the loop above is always valid.
         Self::load(&stored, width, count).unwrap_or_else(|_| Self::empty())
     }
 
@@ -114,7 +113,7 @@ impl Tree {
         }
     }
 
-    /// Checks and lays out a stored tree that was grown from `sample` rows of `width` columns.
+    /// Validates and lays out a stored tree that was grown from `sample` rows of `width` columns.
     pub(super) fn load(s: &StoredTree, width: usize, sample: usize) -> Result<Self, String> {
         let mut tree = Self::empty();
         let (mut thresholds, mut sizes) = (s.thresholds.iter(), s.sizes.iter());
@@ -164,13 +163,13 @@ impl Tree {
                 rows += f64::from(self.sizes[slot]);
                 sum += f64::from(self.sizes[slot]) * f64::from(self.lengths[slot]);
             }
-            // Beneath a leaf there may be no rows: all of its slots are of one length.
+            // A subtree below a leaf may hold no rows. All of its slots then have the same length.
             let one = self.lengths[first];
             self.expected[at] = if rows > 0.0 { (sum / rows) as f32 } else { one };
         }
     }
 
-    /// The artifact's form.
+    /// Returns the serialized form.
     pub(super) fn store(&self) -> StoredTree {
         let mut stored = StoredTree { columns: vec![], thresholds: vec![], sizes: vec![] };
         let mut open = vec![(1usize, 0usize)];
@@ -188,19 +187,19 @@ impl Tree {
         stored
     }
 
-    /// Mean path length of the sample.
+    /// Returns the mean path length of the sample.
     pub(super) fn expected(&self) -> f32 {
         self.expected[1]
     }
 
-    /// Adds each row's path length to `sums`; both are a multiple of [`LANES`] long.
+    /// Adds each row's path length to `sums`. Both lengths must be a multiple of [`LANES`].
     pub(super) fn add_lengths<const W: usize>(&self, rows: &[[f32; W]], sums: &mut [f32]) {
         let (rows, sums) = (rows.as_chunks::<LANES>().0, sums.as_chunks_mut::<LANES>().0);
         for (rows, sums) in rows.iter().zip(sums) {
             let mut at = [1usize; LANES];
             for _ in 0..DEPTH {
                 for (at, row) in at.iter_mut().zip(rows) {
-                    // The masks change nothing; they spare the bounds checks.
+                    // The masks do not change the indices. They only eliminate the bounds checks.
                     let node = self.nodes[*at & (SLOTS - 1)];
                     let right = row[node.column as usize & (W - 1)] >= node.threshold;
                     *at = 2 * *at + usize::from(right);
@@ -212,7 +211,7 @@ impl Tree {
         }
     }
 
-    /// The path length of a row and its steps, root first.
+    /// Returns a row's path length and its steps, root first.
     pub(super) fn path(&self, row: &[f32]) -> (f32, Vec<Step>) {
         let (mut at, mut steps) = (1usize, Vec::new());
         while at < SLOTS && self.nodes[at].threshold.is_finite() {
@@ -238,10 +237,10 @@ impl Tree {
     }
 }
 
-/// A column that varies among `rows` and a threshold between its extremes that leaves rows on both
-/// sides; `None` when the rows are alike.
+/// Picks a column that varies among `rows` and a threshold that leaves rows on both sides. Returns
+/// `None` if all rows are identical.
 fn choose(sample: &[f32], width: usize, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
-    // Row by row, so that several columns are compared at once.
+    // Iterate by row, so that the comparisons vectorize across columns.
     let (mut low, mut high) = (vec![f32::INFINITY; width], vec![f32::NEG_INFINITY; width]);
     for &r in rows {
         for ((low, high), &v) in low.iter_mut().zip(&mut high).zip(&sample[r * width..]) {

@@ -1,50 +1,50 @@
-//! Growing one tree on binned columns: always the leaf whose split lowers the loss most.
+//! Leaf-wise growth of one tree on binned columns: always splits the leaf that reduces the loss
+//! most.
 
 use serde::{Deserialize, Serialize};
 
-/// Leaves at most: interactions of about five columns.
+/// Maximum number of leaves, which allows interactions of about five columns.
 const LEAVES: usize = 31;
 
-/// Nodes of a tree with so many leaves.
+/// Number of nodes in a tree with the maximum number of leaves.
 pub(super) const NODES: usize = 2 * LEAVES - 1;
 
-/// Bins of a column: finer thresholds do not show in the loss.
+/// Number of bins per column. Finer thresholds do not improve the loss.
 const BINS: usize = 256;
 
-/// Rows in a leaf at least, or its value is a guess.
+/// Minimum number of rows for a reliable leaf value.
 const LEAF_ROWS: u32 = 20;
 
-/// Added to the curvature of each leaf: draws small leaves to no change.
+/// L2 regularization added to each leaf's Hessian. It shrinks small leaves toward zero.
 const SHRINK: f64 = 1.0;
 
-/// A node: a split, or a leaf when `right` is 0.
+/// A split, or a leaf if `right` is 0.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Node {
-    /// What a row here adds to the odds, were this the leaf.
+    /// The node's contribution to the log-odds if it were a leaf.
     pub value: f32,
-    /// Rows whose column reaches this go right.
+    /// Rows whose value is at least this go right.
     pub threshold: f32,
-    /// The split's column.
     pub column: u16,
     pub left: u16,
     pub right: u16,
 }
 
-/// A tree; the root is node 0, children stand after their parent.
+/// A decision tree. The root is node 0, and children come after their parent.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(super) struct Tree {
     pub nodes: Vec<Node>,
 }
 
 impl Tree {
-    /// The node that a row goes to from `node`; `None` from a leaf.
+    /// Returns the child of `node` that `row` goes to, or `None` at a leaf.
     pub(super) fn next(&self, node: &Node, row: &[f32]) -> Option<&Node> {
         let right = row[usize::from(node.column)] >= node.threshold;
         (node.right > 0)
             .then(|| &self.nodes[usize::from(if right { node.right } else { node.left })])
     }
 
-    /// The leaf of a row.
+    /// Returns the leaf that `row` reaches.
     pub(super) fn leaf(&self, row: &[f32]) -> &Node {
         let mut at = &self.nodes[0];
         while let Some(next) = self.next(at, row) {
@@ -53,8 +53,8 @@ impl Tree {
         at
     }
 
-    /// Whether it has at most so many `nodes`, and every path ends in a leaf and reads one of
-    /// `width` columns.
+    /// Returns `true` if the tree has at most `nodes` nodes, every path ends in a leaf, and every
+    /// column is below `width`.
     pub(super) fn is_whole(&self, width: usize, nodes: usize) -> bool {
         let few = (1..=nodes).contains(&self.nodes.len());
         few && self.nodes.iter().enumerate().all(|(i, n)| {
@@ -67,11 +67,11 @@ impl Tree {
     }
 }
 
-/// Training columns as bin numbers.
+/// Training columns quantized to bin indices.
 pub(super) struct Binned {
-    /// Bin of each row, column by column.
+    /// Bin of each row, per column.
     bins: Vec<Vec<u8>>,
-    /// Least value of each bin but the first, column by column.
+    /// Lower bound of each bin except the first, per column.
     cuts: Vec<Vec<f32>>,
     rows: usize,
 }
@@ -96,11 +96,11 @@ fn cuts(column: &[f32]) -> Vec<f32> {
         distinct = (0..BINS).map(|i| sorted[i * sorted.len() / BINS]).collect();
         distinct.dedup();
     }
-    // Half way between neighbours, where rows that were not seen part best.
+    // Cut midway between adjacent values, which best separates unseen rows.
     distinct.windows(2).map(|w| w[0] / 2.0 + w[1] / 2.0).filter(|c| c.is_finite()).collect()
 }
 
-/// Sums of slopes, curvatures and rows.
+/// Sums of gradients and Hessians, with a row count.
 #[derive(Clone, Copy, Debug, Default)]
 struct Sum {
     slope: f64,
@@ -130,7 +130,7 @@ struct Split {
     bin: usize,
 }
 
-/// A leaf while the tree grows.
+/// A leaf of a growing tree.
 struct Leaf {
     node: usize,
     rows: Vec<u32>,
@@ -157,7 +157,7 @@ fn histogram(binned: &Binned, rows: &[u32], slopes: &[(f64, f64)]) -> Vec<Sum> {
 impl Leaf {
     fn new(node: usize, rows: Vec<u32>, histogram: Vec<Sum>, binned: &Binned) -> Self {
         let mut sum = Sum::default();
-        // Every column's bins hold all rows.
+        // Any one column's bins cover all rows.
         for s in histogram.iter().take(BINS) {
             sum.slope += s.slope;
             sum.curve += s.curve;
@@ -195,8 +195,7 @@ impl Leaf {
     }
 }
 
-/// A tree that steps down the loss with these slopes and curvatures of the rows, and the leaf of
-/// each row.
+/// Grows a tree from the rows' `(gradient, hessian)` pairs. Returns it with each row's leaf.
 pub(super) fn grow(binned: &Binned, slopes: &[(f64, f64)], step: f64) -> (Tree, Vec<u16>) {
     let all: Vec<u32> = (0..binned.rows as u32).collect();
     let root = histogram(binned, &all, slopes);
@@ -204,7 +203,7 @@ pub(super) fn grow(binned: &Binned, slopes: &[(f64, f64)], step: f64) -> (Tree, 
     let node = |value| Node { value, threshold: 0.0, column: 0, left: 0, right: 0 };
     let mut nodes = vec![node(leaves[0].value(step))];
     while leaves.len() < LEAVES {
-        // The first of equally good ones, so that the order is fixed.
+        // Ties go to the first leaf, for determinism.
         let mut chosen: Option<(usize, Split)> = None;
         for (i, leaf) in leaves.iter().enumerate() {
             if let Some(split) = leaf.best

@@ -1,34 +1,35 @@
-//! Growing one extremely randomised tree (Geurts, Ernst, Wehenkel: "Extremely randomized trees",
-//! Machine Learning 2006): of a few splits drawn at random the best, until each leaf is of one
-//! side. The mean of many falls off smoothly around each labelled attack, however few there are.
+//! Growth of one extremely randomized tree (Geurts, Ernst and Wehenkel, "Extremely randomized
+//! trees", Machine Learning 2006). Each node takes the best of a few random splits until every leaf
+//! is pure. The mean of many trees decays smoothly around each labelled attack, however few there
+//! are.
 
 use super::grow::{Node, Tree};
 use std::collections::VecDeque;
 use threat::entropy::Rng;
 
-/// Nodes of a tree at most, which bounds an artifact at under 9 MB. The deepest leaves of a tree
-/// that would have more stay mixed.
+/// Maximum number of nodes per tree, which bounds an artifact to under 9 MB. The deepest leaves of
+/// a truncated tree stay impure.
 pub(super) const NODES: usize = 4_095;
 
-/// The rows that trees are grown on.
+/// The training set for randomized trees.
 pub(super) struct Rows<'a> {
     columns: &'a [Vec<f32>],
     attack: &'a [bool],
-    /// Benign rows that one attack weighs as, so that both sides weigh the same.
+    /// Weight of an attack relative to a benign row, chosen to balance the classes.
     weight: f64,
 }
 
 impl<'a> Rows<'a> {
-    /// Of columns as long as `attack`, which has both sides.
+    /// Every column must be as long as `attack`, which must contain both classes.
     pub(super) fn new(columns: &'a [Vec<f32>], attack: &'a [bool]) -> Self {
         let attacks = attack.iter().filter(|a| **a).count();
         Self { columns, attack, weight: (attack.len() - attacks) as f64 / attacks as f64 }
     }
 
-    /// One of `trees` trees, whose values add up to the mean share of attacks.
+    /// Grows one of `trees` trees. Values are scaled so that the trees sum to the mean attack rate.
     pub(super) fn grow(&self, trees: usize, rng: &mut Rng) -> Tree {
         let mut nodes = Vec::new();
-        // Breadth first: nodes are made in the order in which their rows wait.
+        // Breadth-first: nodes are created in queue order.
         let mut waiting = VecDeque::from([(0..self.attack.len()).collect::<Vec<usize>>()]);
         while let Some(rows) = waiting.pop_front() {
             let attacks = rows.iter().filter(|&&r| self.attack[r]).count();
@@ -55,8 +56,8 @@ impl<'a> Rows<'a> {
         attacks / (attacks + benign as f64)
     }
 
-    /// The column and threshold that leave the least Gini impurity, of one threshold in each of
-    /// √columns that vary; `None` when the rows are all the same.
+    /// Draws one threshold in each of √columns varying columns and returns the split with the
+    /// lowest Gini impurity. Returns `None` if all rows are identical.
     fn split(&self, rows: &[usize], rng: &mut Rng) -> Option<(usize, f32)> {
         let mut order: Vec<usize> = (0..self.columns.len()).collect();
         rng.shuffle(&mut order);

@@ -2,7 +2,8 @@ use super::*;
 use crate::detectors::tests::{auc, block, path, scores};
 use threat::entropy::Rng;
 
-/// Attacks where two columns are both large or both small, which no single split tells.
+/// Generates an XOR problem: attacks have two columns both large or both small, so no single split
+/// separates them.
 fn labelled(rows: usize, seed: u64) -> (Block, Vec<bool>) {
     let mut rng = Rng::new(seed);
     let values: Vec<[f32; 3]> =

@@ -1,84 +1,83 @@
-//! The nearest points to a row: a rough comparison with all points rules out nearly all of them,
-//! and the others are compared exactly.
+//! Exact nearest-neighbour search with a quantized prefilter that rules out nearly all points.
 //!
-//! The rough comparison is in bytes: a value is rounded to one of 256 places of its column, and how
-//! much all values of a point were moved by it is kept. Differences of bytes, of which processors
-//! add up dozens at a time, are too great by no more than what a row and a point were rounded, so
-//! they give a lower bound of the distance. It changes no result.
+//! Each value is quantized to one of 256 cells in its column, and each point's total rounding error
+//! is stored. CPUs sum dozens of byte differences per instruction. Such a sum overestimates by at
+//! most the rounding errors of the row and the point, which gives a lower bound on the distance.
+//! The remaining points are compared exactly, so the prefilter never changes the result.
 
 use super::{NEIGHBOUR_COLUMNS, NEIGHBOUR_POINTS};
 
 mod sums;
 use sums::{Apart, Compared, Eight, Sums, place};
 
-/// Columns that are added up at a time: their bytes make a word.
+/// Number of columns summed at a time. Their bytes form one word.
 const EIGHT: usize = 8;
 
-/// [`EIGHT`]s that a row has at most.
+/// Maximum number of column chunks in a row.
 const EIGHTS: usize = NEIGHBOUR_COLUMNS / EIGHT;
 
-/// Points compared roughly at a time: there are registers for their sums, and a few to work with.
+/// Number of points prefiltered at a time. Their sums fit in registers, with a few to spare.
 const LANES: usize = 32;
 
-/// Groups of so many points that there may be.
+/// Maximum number of point groups.
 const GROUPS: usize = NEIGHBOUR_POINTS.div_ceil(LANES);
 
-/// The byte of a column's middle.
+/// The byte that represents a column's median.
 const MIDDLE: f32 = 128.0;
 
-/// Share of the values, counted from their column's middle, that have a byte of their own. The rest
-/// ends at the first or the last: a few values far out would make all places wide.
+/// Fraction of values, by distance from their column's median, that fall within the quantized
+/// range. The rest saturate, because a few outliers would otherwise widen every cell.
 const UNCUT: f64 = 0.999;
 
-/// How much a bound gives way, for the rounding of sums of up to [`NEIGHBOUR_COLUMNS`] numbers and
-/// of places: ten times what they can be off.
+/// Slack in the bound for floating-point error in cell positions and in sums of up to
+/// [`MAX_NEIGHBOUR_COLUMNS`] terms. It is ten times the worst case.
 const SLACK: f32 = 1e-4;
 
-/// Points, exactly and roughly.
+/// The sample points, in exact and quantized form.
 #[derive(Debug)]
 pub(super) struct Points {
     columns: Vec<Column>,
-    /// Width of a byte's place.
+    /// Width of a quantization cell.
     cell: f32,
-    /// `points x eights of columns`, filled up with zeros.
+    /// `points x column chunks`, zero-padded.
     exact: Vec<[f32; EIGHT]>,
-    /// `groups x eights of columns in which points differ`.
+    /// `groups x chunks of non-constant columns`.
     rough: Vec<Eight>,
-    /// How much each point of a group was rounded, in places, upwards; where there is no point,
-    /// less than nothing, so that it is far from everything.
+    /// Rounding error of each point in a group, in cells, rounded up. Unused lanes hold `i16::MIN`,
+    /// which makes them maximally distant.
     rounded: Vec<Sums>,
     apart: Apart,
 }
 
-/// Where the points lie in a column.
+/// The range of the points in one column.
 #[derive(Clone, Copy, Debug)]
 struct Column {
     least: f32,
     middle: f32,
     most: f32,
-    /// Its byte of a row. A column in which points do not differ has none: it is given the next
-    /// one's, and written before it.
+    /// The column's byte index in a quantized row. A constant column shares the index of the next
+    /// column, which overwrites it.
     byte: usize,
 }
 
-/// A row that was moved to where the points lie, in bytes.
+/// A row clamped to the range of the points and quantized to bytes.
 #[derive(Debug)]
 struct Rough {
     words: [u64; EIGHTS],
-    /// How far it had to be moved: so much farther is every point.
+    /// Distance removed by clamping. It adds to the distance to every point.
     moved: f32,
-    /// How far its values were rounded, in places.
+    /// Total rounding error, in cells.
     rounded: f32,
 }
 
-/// A point and how far it is.
+/// A point and its distance from a row.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) struct Near {
     pub distance: f32,
     pub point: u32,
 }
 
-/// Nothing found yet. Models have at least `K` points.
+/// Placeholder for an unfilled result. Models have at least `K` points.
 const NOWHERE: Near = Near { distance: f32::INFINITY, point: u32::MAX };
 
 impl Points {
@@ -117,7 +116,7 @@ impl Points {
         points
     }
 
-    /// A row in bytes.
+    /// Clamps and quantizes a row.
     fn roughly(&self, row: &[f32]) -> Rough {
         let mut bytes = [[0; EIGHT]; EIGHTS];
         let (scale, mut moved, mut rounded) = (1.0 / self.cell, 0.0, 0.0);
@@ -132,21 +131,21 @@ impl Points {
         Rough { words: bytes.map(u64::from_le_bytes), moved, rounded }
     }
 
-    /// The sum of differences of bytes from which on no point is nearer than `limit`.
+    /// Returns the sum of byte differences at or above which no point is nearer than `limit`.
     fn enough(&self, limit: f32, row: &Rough) -> i16 {
         let left = limit * (1.0 + SLACK) - row.moved * (1.0 - SLACK);
         let lost = row.rounded + self.columns.len() as f32 * SLACK;
         ((left / self.cell + lost) as i16).saturating_add(1)
     }
 
-    /// The `K` nearest points, nearest first; of equally far ones those that come first.
+    /// Returns the `K` nearest points, nearest first. Ties go to the lower index.
     pub(super) fn nearest<const K: usize>(&self, row: &[f32]) -> [Near; K] {
         let rough = self.roughly(row);
         let row = &eights_of(row)[..self.columns.len().div_ceil(EIGHT)];
         let mut groups = [Compared::default(); GROUPS];
         let groups = &mut groups[..self.rounded.len()];
         (self.apart)(&self.rough, &rough.words, &self.rounded, groups);
-        // No more than `K` points are nearer than the farthest of `K` that seem near.
+        // The farthest of any `K` candidates bounds the distance of the `K` nearest points.
         let limit = seemingly::<K>(groups)
             .into_iter()
             .fold(0.0, |most: f32, point| most.max(self.distance(point, row)));
@@ -166,9 +165,9 @@ impl Points {
         best
     }
 
-    /// How far a point is from a row.
+    /// Returns the exact distance from `point` to `row`.
     fn distance(&self, point: usize, row: &[[f32; EIGHT]]) -> f32 {
-        // Eight sums, so that a processor of any kind adds in the same order.
+        // Use eight partial sums, so that every CPU adds in the same order.
         let mut sums = [0.0; EIGHT];
         for (point, row) in self.exact[point * row.len()..].iter().zip(row) {
             for i in 0..EIGHT {
@@ -179,7 +178,7 @@ impl Points {
         ((a + e) + (b + f)) + ((c + g) + (d + h))
     }
 
-    /// What [`Self::nearest`] finds, by comparing exactly with all.
+    /// Brute-force reference for [`Self::nearest`].
     #[cfg(test)]
     pub(super) fn plainly<const K: usize>(&self, row: &[f32]) -> [Near; K] {
         let row = &eights_of(row)[..self.columns.len().div_ceil(EIGHT)];
@@ -202,7 +201,7 @@ impl Column {
     }
 }
 
-/// `K` points with small sums: of the groups in which the least is smallest.
+/// Returns `K` points with small sums, taken from the groups with the smallest minimum.
 fn seemingly<const K: usize>(groups: &[Compared]) -> [usize; K] {
     let near = smallest::<K>(groups.iter().map(|group| group.least).enumerate());
     let points =
@@ -212,7 +211,7 @@ fn seemingly<const K: usize>(groups: &[Compared]) -> [usize; K] {
     smallest(points)
 }
 
-/// Which `K` numbers are the smallest; `usize::MAX` for those that there are not.
+/// Returns the indices of the `K` smallest numbers, padded with `usize::MAX`.
 fn smallest<const K: usize>(numbers: impl Iterator<Item = (usize, i16)>) -> [usize; K] {
     let mut least = [(usize::MAX, i16::MAX); K];
     for (which, number) in numbers {
@@ -225,7 +224,7 @@ fn smallest<const K: usize>(numbers: impl Iterator<Item = (usize, i16)>) -> [usi
     least.map(|l| l.0)
 }
 
-/// A row by [`EIGHT`] columns, filled up with zeros.
+/// Splits a row into zero-padded chunks of [`CHUNK_WIDTH`] columns.
 fn eights_of(row: &[f32]) -> [[f32; EIGHT]; EIGHTS] {
     let mut eights = [[0.0; EIGHT]; EIGHTS];
     eights.as_flattened_mut()[..row.len()].copy_from_slice(row);

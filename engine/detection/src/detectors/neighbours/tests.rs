@@ -9,7 +9,7 @@ fn benign(rows: usize, width: usize, seed: u64) -> Block {
     block(rows, width, |_, _| rng.normal() as f32)
 }
 
-/// The definition, without any layout.
+/// Computes the score directly from the definition.
 fn plain(model: &Neighbours, row: &[f32]) -> f32 {
     let mut all: Vec<f32> = (0..model.stored.rows.len())
         .map(|p| model.point(p).iter().zip(row).map(|(a, b)| (b - a).abs()).sum())
@@ -59,7 +59,7 @@ fn contributions_add_up_and_the_path_names_rows() {
         assert!(path[0].ends_with(" times as far as is usual among them"), "{path:?}");
         assert!(path[1].starts_with("a near benign event: n5 "), "{path:?}");
     }
-    // A benign row's score is about the base.
+    // A benign row scores close to the base.
     let quiet = scores(model.clone(), &benign(500, 8, 8));
     let mean = quiet.iter().sum::<f32>() / 500.0;
     let base = model.explain(&odd, 0).base;
@@ -96,14 +96,14 @@ proptest! {
         }
     }
 
-    /// Bit by bit, for points and rows that lie close, far out, or on one another.
+    /// Compares bit for bit, with points and rows that are close, far apart or identical.
     #[test]
     fn bytes_rule_out_no_near_point(
         seed: u64, width in 1usize..=NEIGHBOUR_COLUMNS, count in 4usize..100,
         tight in 0f32..2.0, kinds in 1u64..9, odd in 0f32..60.0,
     ) {
         let mut rng = Rng::new(seed);
-        // Some columns are constant, some wide; some points are equal, some are far outside.
+        // Mix constant and wide columns, and duplicate and outlying points.
         let mut rows = |count: usize| -> Vec<f32> {
             let cell = |i: usize| {
                 let (row, column) = (i / width, i % width);

@@ -1,16 +1,16 @@
-//! How the parts of a token share its surprise.
+//! Shapley attribution of a token's surprisal to its components.
 //!
-//! The surprise of some of the parts is −ln of the probability that the next token has them,
-//! whatever its other parts; that of all parts is the token's own. What a part adds to it, averaged
-//! over all orders in which parts can be told (the Shapley value), is its share: never negative,
-//! the same whatever order parts are listed in, and all shares together are the surprise.
+//! The surprisal of a subset of components is −ln of the probability that the next token matches
+//! them, regardless of the others. A component's share is its marginal contribution averaged over
+//! all orderings. Shares are non-negative, independent of component order, and sum to the token's
+//! surprisal.
 
 use crate::block::Token;
 use crate::features::tokens::{Part, values};
 
-/// The share of each part in the surprise of `token`, whose class is `class`, when the classes have
-/// the `chances`. The last class stands for all tokens that are not among the `seen` ones; they are
-/// taken to have nothing in common with a seen token, and to be the token itself when it is one.
+/// Returns each component's share of the surprisal of `token`, given its `class` and the class
+/// `probabilities`. The last class covers all tokens that are not in `seen`. It is assumed to share
+/// no component with a seen token, and to equal `token` if `token` is unseen.
 pub fn shares(
     parts: &[Part],
     seen: &[Token],
@@ -48,8 +48,8 @@ pub fn shares(
     (0..count).map(adds).collect()
 }
 
-/// Share of the orders of `count` parts in which so many given ones come first and a given other
-/// one next.
+/// Returns the Shapley weight: the fraction of orderings of `count` components in which a given set
+/// of `before` comes first and a given other component comes next.
 fn orders(count: usize, before: u32) -> f64 {
     let factorial = |n: usize| (1..=n).product::<usize>() as f64;
     let before = before as usize;

@@ -1,25 +1,25 @@
-//! Elementary functions for the scoring path, written with plain IEEE additions, multiplications
-//! and divisions, so that a score has the same bits on every machine whatever its C library, and so
-//! that loops over them compile to vector instructions.
+//! Elementary functions for the scoring path. They use only IEEE addition, multiplication and
+//! division, so scores are bit-identical regardless of the C library, and loops over them
+//! vectorize.
 //!
-//! Not here: anything that must be exact to the last bit against the C library. Each function
-//! states its greatest error, and a test holds it to that.
+//! The results do not match the C library bit for bit. Each function documents its maximum error,
+//! and a test enforces it.
 
 /// 1.5 · 2^23: adding it to a small float leaves the nearest integer in the low mantissa bits.
 const ROUND: f32 = 12_582_912.0;
 
-/// ln 2 in two parts; the first has so few bits that its product with an exponent is exact.
+/// ln 2 split in two. The high part has few enough bits that its product with an exponent is exact.
 const LN2_HIGH: f32 = 0.693_359_4;
 const LN2_LOW: f32 = -2.121_944_4e-4;
 
-/// e^x within 3e-7 of the true value, relatively. Saturates below −87 and above 88.
+/// Returns e^x with a relative error below 3e-7. Saturates below −87 and above 88.
 #[inline(always)]
 pub fn exp(x: f32) -> f32 {
     let x = x.clamp(-87.0, 88.0);
     let shifted = x * std::f32::consts::LOG2_E + ROUND;
     let power = shifted - ROUND;
     let r = (x - power * LN2_HIGH) - power * LN2_LOW;
-    // Taylor to the sixth power: |r| stays under ln 2 / 2, where the next term is 1.2e-7.
+    // Sixth-order Taylor series: |r| is below ln 2 / 2, where the next term is 1.2e-7.
     let mut p = r * (1.0 / 720.0) + 1.0 / 120.0;
     p = p * r + 1.0 / 24.0;
     p = p * r + 1.0 / 6.0;
@@ -30,20 +30,20 @@ pub fn exp(x: f32) -> f32 {
     f32::from_bits(p.to_bits().wrapping_add(shifted.to_bits() << 23))
 }
 
-/// 1 / (1 + e^−x) within 3e-7.
+/// Returns 1 / (1 + e^−x) to within 3e-7.
 #[inline(always)]
 pub fn sigmoid(x: f32) -> f32 {
     1.0 / (1.0 + exp(-x))
 }
 
-/// The hyperbolic tangent within 3e-7.
+/// Returns the hyperbolic tangent to within 3e-7.
 #[inline(always)]
 pub fn tanh(x: f32) -> f32 {
     1.0 - 2.0 / (1.0 + exp(2.0 * x))
 }
 
-/// The natural logarithm of a positive normal number, within 1e-7 relatively or absolutely,
-/// whichever is larger.
+/// Returns the natural logarithm of a positive normal number, to within 1e-7 relative or absolute
+/// error, whichever is larger.
 #[inline]
 pub fn ln(x: f32) -> f32 {
     const SQRT_HALF_BITS: i32 = 0x3f35_04f3;
@@ -61,7 +61,7 @@ pub fn ln(x: f32) -> f32 {
 mod tests {
     use super::*;
 
-    /// Many points of an interval, evenly spread.
+    /// Returns evenly spaced points over an interval.
     fn points(low: f64, high: f64) -> impl Iterator<Item = f32> {
         (0..=200_000).map(move |i| (low + (high - low) * f64::from(i) / 200_000.0) as f32)
     }

@@ -1,11 +1,13 @@
-//! LSTM sequence detector: how surprising is an entity's next event token, given the ones before?
+//! LSTM sequence detector: scores how unexpected an entity's next event token is, given its
+//! history.
 //!
-//! The use of a recurrent network on log keys follows DeepLog (Du, Li, Zheng, Srikumar 2017); the
-//! score is the surprise −ln p(token | history) itself instead of a rank among the likeliest. The
-//! hidden state is a pure function of the history that travels with a row. Training is in process
-//! (`train`, `gradient`), the network in `lstm`, the memory of states in `scorer`, which columns a
-//! surprise is put down to in `attribution`, exp and friends in `math`. Not here: what makes up a
-//! token, calibration, and worst-of-a-session aggregation.
+//! Applying a recurrent network to log keys follows DeepLog (Du, Li, Zheng and Srikumar 2017), but
+//! the score is the surprisal −ln p(token | history) instead of a top-k rank. The hidden state is a
+//! pure function of the history carried with each row.
+//!
+//! `lstm` is the network, `train` and `gradient` train it in process, `scorer` caches states,
+//! `attribution` maps surprisal to columns, and `math` has the elementary functions. Tokenization,
+//! calibration and per-session aggregation live elsewhere.
 
 pub mod attribution;
 pub mod gradient;
@@ -31,7 +33,7 @@ use threat::entropy::Rng;
 use threat::{DetectorKind, codec};
 use train::Segment;
 
-/// The catalogue's line.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Sequence,
     summary: "an event token that an LSTM did not expect after the entity's last tokens",
@@ -40,19 +42,19 @@ pub const ENTRY: Entry = Entry {
     decode: |bytes| Ok(Arc::new(Sequence::decode(bytes)?)),
 };
 
-/// Version of the artifact's bytes.
+/// Artifact format version.
 const FORMAT: u8 = 1;
 
-/// Fewer rows say nothing about what follows what.
+/// Minimum number of rows for learning transitions.
 const ROWS_LEAST: usize = 50;
 
-/// Likeliest tokens that an explanation names.
+/// Number of most likely tokens named in an explanation.
 const EXPECTED_SHOWN: usize = 3;
 
-/// Events before a row that an explanation counts: older ones say less about it.
+/// Number of preceding events summarized in an explanation. Older events are less relevant.
 const PAST_SHOWN: usize = 10;
 
-/// Which class of the network stands for a token. Tokens that training never saw share one class.
+/// Maps tokens to the network's classes. All tokens unseen in training share one class.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Vocabulary {
     seen: Vec<Token>,
@@ -60,7 +62,8 @@ pub struct Vocabulary {
 }
 
 impl Vocabulary {
-    /// `seen`, ascending, of an alphabet of so many tokens; `None` when it is not such a list.
+    /// Creates a vocabulary from the `seen` tokens. Returns `None` unless they are strictly
+    /// ascending and below `alphabet`.
     pub fn new(alphabet: Token, seen: Vec<Token>) -> Option<Self> {
         let ascending = seen.windows(2).all(|w| w[0] < w[1]);
         if !ascending || seen.last().is_some_and(|&t| t >= alphabet) {
@@ -73,24 +76,24 @@ impl Vocabulary {
         Some(Self { seen, class })
     }
 
-    /// Tokens of the alphabet.
+    /// Returns the alphabet size.
     pub fn alphabet(&self) -> usize {
         self.class.len()
     }
 
-    /// Classes that can be predicted: the seen tokens, and the unknown one, which is the last.
+    /// Returns the number of classes: the seen tokens, followed by the unknown class.
     pub fn classes(&self) -> usize {
         self.seen.len() + 1
     }
 
-    /// The class of a token; outside of the alphabet the unknown one.
+    /// Returns the class of `token`, or the unknown class if it is outside the alphabet.
     #[inline]
     pub fn class(&self, token: Token) -> usize {
         self.class.get(usize::from(token)).map_or(self.seen.len(), |&c| usize::from(c))
     }
 
-    /// Inputs (start symbol first) and targets of a segment; with a stream of randomness, a `share`
-    /// of the inputs is made unknown.
+    /// Returns the inputs (start symbol first) and targets of a segment. If `rng` is given, each
+    /// input is replaced by the unknown class with probability `share`.
     pub fn steps(
         &self,
         segment: &Segment,
@@ -116,11 +119,11 @@ pub struct Sequence {
     vocabulary: Vocabulary,
     weights: Weights,
     cell: Cell,
-    /// Mean surprise of the training rows: what a benign row scores.
+    /// Mean surprisal of the training rows, which is the benign baseline.
     mean: f32,
 }
 
-/// What the artifact holds.
+/// The serialized model.
 #[derive(Serialize, Deserialize)]
 struct Artifact {
     alphabet: Token,
@@ -130,10 +133,10 @@ struct Artifact {
 }
 
 impl Sequence {
-    /// Learns from benign rows.
+    /// Trains on benign rows.
     ///
     /// # Errors
-    /// [`Error::TooFewRows`] when the schema has no tokens or there are too few rows.
+    /// Returns [`Error::TooFewRows`] if the schema has no tokens or there are too few rows.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let rows = if block.schema.tokens == 0 { 0 } else { block.len() };
         if rows < ROWS_LEAST {
@@ -158,7 +161,7 @@ impl Sequence {
         Ok(model)
     }
 
-    /// A model of given weights.
+    /// Creates a model from existing weights.
     pub fn from_parts(vocabulary: Vocabulary, weights: Weights, mean: f32) -> Self {
         let cell = Cell::new(&weights, vocabulary.classes());
         Self { vocabulary, weights, cell, mean }
@@ -183,7 +186,7 @@ impl Sequence {
     /// Loads an artifact.
     ///
     /// # Errors
-    /// [`Error::Codec`] or [`Error::Invalid`] when the bytes are no such model.
+    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let artifact: Artifact = codec::decode(FORMAT, bytes)?;
         let vocabulary = Vocabulary::new(artifact.alphabet, artifact.seen)
@@ -205,14 +208,14 @@ impl Sequence {
         Err(invalid(format!("its alphabet has {expected} tokens, that of the rows {got}")))
     }
 
-    /// The state that a history leaves.
+    /// Returns the state after feeding `history`.
     fn after(&self, history: &[Token]) -> lstm::State {
         let mut state = self.cell.first();
         history.iter().for_each(|&t| self.cell.step(self.vocabulary.class(t), &mut state));
         state
     }
 
-    /// How probable every class is after a state.
+    /// Returns the probability of each class after `state`.
     fn chances(&self, state: &lstm::State) -> Vec<f32> {
         let mut logits = Vec::new();
         self.cell.logits(state, &mut logits);
@@ -222,7 +225,7 @@ impl Sequence {
             .collect()
     }
 
-    /// The share of each column in `beyond`, which is the surprise of `token` beyond what is usual.
+    /// Distributes `excess`, the surprisal of `token` above the baseline, over the columns.
     fn shares(&self, schema: &Schema, token: Token, chances: &[f32], beyond: f64) -> Vec<f64> {
         let mut shares = vec![0.0; schema.width()];
         let (parts, seen) = (tokens::parts(schema), &self.vocabulary.seen);
@@ -237,7 +240,7 @@ impl Sequence {
         shares
     }
 
-    /// The likeliest next classes with their probabilities, ties by class.
+    /// Returns the most likely next classes with their probabilities. Ties are ordered by class.
     fn expected(chances: &[f32]) -> Vec<(usize, f32)> {
         let mut all: Vec<(usize, f32)> = chances.iter().copied().enumerate().collect();
         all.sort_by(|a, b| b.1.total_cmp(&a.1).then(a.0.cmp(&b.0)));
@@ -259,9 +262,9 @@ impl Model for Sequence {
         Box::new(scorer::SequenceScorer::new(self))
     }
 
-    /// The base is the mean surprise of benign rows. What is beyond is put down to the columns that
-    /// show the token's parts, as the parts share the surprise; tokens without known parts leave it
-    /// unattributed.
+    /// The base is the mean surprisal of benign rows. The excess is attributed to the columns
+    /// behind the token's components, in proportion to their surprisal. It stays unattributed if
+    /// the token has no known components.
     fn explain(&self, block: &Block, row: usize) -> Explanation {
         if block.schema.tokens == 0 || self.check_alphabet(block).is_err() {
             return Explanation::default();
@@ -275,7 +278,7 @@ impl Model for Sequence {
         Explanation::of_shares(score, self.mean, &shares)
     }
 
-    /// What came and how rare that is, what would have been usual, and what came before.
+    /// Describes the event and its probability, the expected events, and the preceding events.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         let (schema, token) = (&row.block.schema, row.block.token[row.row]);
         if schema.tokens == 0 || self.check_alphabet(row.block).is_err() {

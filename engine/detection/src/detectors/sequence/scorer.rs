@@ -1,8 +1,8 @@
-//! Scoring with a bounded memory of entities' states.
+//! Scoring with a bounded cache of per-entity LSTM states.
 //!
-//! A state is a pure function of a row's history; the memory only saves recomputing it. A
-//! remembered state is used exactly when its history begins the row's history, and the steps that
-//! are missing are made up, so that what a row scores never depends on what is remembered.
+//! A state is a pure function of a row's history, so the cache only avoids recomputation. A cached
+//! state is used only if its history is a prefix of the row's history, and the missing steps are
+//! replayed. Scores therefore never depend on the cache contents.
 
 use super::Sequence;
 use super::lstm::{LANES, State};
@@ -13,8 +13,8 @@ use threat::EntityId;
 use threat::entropy::mix64;
 use threat::limits::ENTITIES_HOT;
 
-/// Places that one hash may fall into: the least recently used of so few is found by looking, and
-/// gives nearly the same hits as one order over all.
+/// Cache associativity. A linear scan finds the least recently used entry in a set, and the hit
+/// rate is close to that of a global LRU.
 const WAYS: usize = 8;
 
 /// An entity's state after the start symbol and `history`.
@@ -26,19 +26,20 @@ struct Remembered {
     state: State,
 }
 
-/// States of the most recently seen entities, at most [`ENTITIES_HOT`]; grows as they come.
+/// A set-associative LRU cache of entity states. It grows on demand, up to [`ENTITIES_HOT`]
+/// entries.
 #[derive(Clone, Debug)]
 pub struct Memory {
     sets: Vec<Vec<Remembered>>,
     clock: u64,
-    /// States dropped to make room.
+    /// Number of states evicted.
     pub evicted: u64,
-    /// Tokens fed to the network.
+    /// Number of tokens fed to the network.
     pub steps: u64,
 }
 
 impl Memory {
-    /// Room for so many entities, rounded up to whole sets of eight.
+    /// Creates a cache for `entities` entities, rounded up to whole sets of eight.
     pub fn new(entities: usize) -> Self {
         Self {
             sets: vec![Vec::new(); entities.div_ceil(WAYS).max(1)],
@@ -48,22 +49,19 @@ impl Memory {
         }
     }
 
-    /// Forgets everything.
     pub fn clear(&mut self) {
         self.sets.iter_mut().for_each(Vec::clear);
     }
 
-    /// Entities remembered.
     pub fn len(&self) -> usize {
         self.sets.iter().map(Vec::len).sum()
     }
 
-    /// Nothing remembered.
     pub fn is_empty(&self) -> bool {
         self.sets.iter().all(Vec::is_empty)
     }
 
-    /// The state after `history`, from what is remembered where that helps.
+    /// Returns the state after `history`, starting from a cached prefix if there is one.
     #[inline(always)]
     fn state(&mut self, model: &Sequence, entity: EntityId, history: &History) -> State {
         self.clock += 1;
@@ -100,7 +98,7 @@ impl Memory {
     }
 }
 
-/// The sequence model at work in one shard.
+/// The sequence model's scorer for one shard.
 pub struct SequenceScorer {
     model: Arc<Sequence>,
     memory: Memory,
@@ -108,24 +106,24 @@ pub struct SequenceScorer {
 }
 
 impl SequenceScorer {
-    /// Without any entity's state.
     pub fn new(model: Arc<Sequence>) -> Self {
         Self { model, memory: Memory::new(ENTITIES_HOT), logits: Vec::new() }
     }
 
-    /// What is remembered, for metrics and for tests that forget on purpose.
+    /// Returns the state cache, for metrics and for tests that clear it.
     pub fn memory(&mut self) -> &mut Memory {
         &mut self.memory
     }
 
-    /// [`Self::rows`] in wider registers. Nothing is fused, so that the bits are the same.
+    /// [`Self::score_rows`] compiled for AVX2. No operations are fused, so the results are
+    /// bit-identical.
     #[cfg(target_arch = "x86_64")]
     #[target_feature(enable = "avx2")]
     fn rows_avx2(&mut self, block: &Block, out: &mut Vec<RowScore>) {
         self.rows(block, out);
     }
 
-    /// Inlined with all that it calls into a function for each kind of processor.
+    /// Inlined, with all of its callees, into one function per CPU feature set.
     #[inline(always)]
     fn rows(&mut self, block: &Block, out: &mut Vec<RowScore>) {
         let model = &self.model;
@@ -149,7 +147,7 @@ impl Scorer for SequenceScorer {
         self.model.check_alphabet(block)?;
         #[cfg(target_arch = "x86_64")]
         if std::arch::is_x86_feature_detected!("avx2") {
-            // SAFETY: the processor has what the function is compiled for.
+            // SAFETY: the function requires AVX2, which was detected above.
             unsafe { self.rows_avx2(block, out) };
             return Ok(());
         }

@@ -1,42 +1,40 @@
-//! Which columns of a schema tell who acted, and what is compared with the account's past.
+//! Locates the schema columns that identify the account and those compared with its history.
 
 use crate::schema::{ACCOUNT, Group, HABITS, HOUR, RISK, Schema, WEEKDAY};
 
-/// How values of a kind relate to each other.
+/// The domain of a categorical column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Kind {
-    /// Hours of the day, from 1: a ring.
+    /// Hour of the day, starting at 1. The values wrap around.
     Hour,
     /// Days of the week.
     Weekday,
-    /// Anything else: hosts, sources, methods.
+    /// Unordered values such as hosts, sources and methods.
     Thing,
 }
 
-/// A category that is compared.
+/// A categorical column that is compared with the account's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct KindColumn {
-    /// Its place among the categories.
+    /// Index among the categories.
     pub category: usize,
-    /// How its values relate.
     pub kind: Kind,
 }
 
-/// The columns that matter here.
+/// The column indices that the user behaviour detector reads.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Columns {
     /// The category that names the account.
     pub account: Option<usize>,
-    /// What is compared.
+    /// The compared categories.
     pub kinds: Vec<KindColumn>,
-    /// The category that says which of those are habits.
+    /// The category whose bits mark which compared values are habits.
     pub habits: Option<usize>,
     /// The numeric column of the account's risk.
     pub risk: Option<usize>,
 }
 
 impl Columns {
-    /// Those of a schema.
     pub fn of(schema: &Schema) -> Self {
         let identity = |c: &usize| schema.categories[*c].group == Group::Identity;
         let name = |c: usize| schema.categories[c].name.as_str();

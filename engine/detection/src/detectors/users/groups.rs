@@ -1,23 +1,24 @@
-//! Peers: accounts that do about the same, by k-means (Lloyd 1982, seeded as k-means++ by Arthur,
-//! Vassilvitskii 2007) over the square roots of what shares of their rows hold which values.
+//! Groups accounts with similar behaviour into peer groups. Uses k-means (Lloyd 1982) with
+//! k-means++ seeding (Arthur and Vassilvitskii 2007) on the square roots of their value
+//! frequencies.
 //!
-//! Values are hashed into a fixed number of places, so that the work is bounded whatever the data.
+//! Values are hashed into a fixed number of buckets, which bounds the work for any input.
 
 use super::profile::Profile;
 use threat::entropy::{Rng, mix64};
 
-/// Places that values are hashed into: enough that two habits rarely fall together.
+/// Number of hash buckets: enough that two frequent values rarely collide.
 const PLACES: usize = 128;
 
-/// Groups at most: more are no peer groups but single persons.
+/// Maximum number of groups. With more, the groups degenerate into individuals.
 const GROUPS: usize = 12;
 
-/// Rounds: assignments of a few thousand accounts settle earlier.
+/// Maximum number of iterations. A few thousand accounts converge sooner.
 const ROUNDS: usize = 20;
 
 type Point = [f32; PLACES];
 
-/// Shares of rows by place, each kind of column weighing the same.
+/// Returns the square roots of the value frequencies per bucket, weighting all columns equally.
 fn point(profile: &Profile) -> Point {
     let mut point = [0.0f32; PLACES];
     for (number, counts) in profile.kinds.iter().chain([&profile.tokens]).enumerate() {
@@ -33,7 +34,7 @@ fn distance(a: &Point, b: &Point) -> f32 {
     a.iter().zip(b).map(|(x, y)| (x - y) * (x - y)).sum()
 }
 
-/// The nearest centre, the first of equals, and how far it is.
+/// Returns the nearest centre and its squared distance. Ties go to the first.
 fn nearest(point: &Point, centres: &[Point]) -> (usize, f32) {
     let mut best = (0, f32::INFINITY);
     for (i, centre) in centres.iter().enumerate() {
@@ -45,7 +46,8 @@ fn nearest(point: &Point, centres: &[Point]) -> (usize, f32) {
     best
 }
 
-/// The first centres: each next one drawn by its squared distance to those there are.
+/// Picks the initial centres, each with probability proportional to its squared distance from the
+/// existing ones.
 fn seeds(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> {
     let mut centres = vec![points[rng.below(points.len())]];
     while centres.len() < count {
@@ -64,7 +66,8 @@ fn seeds(points: &[Point], count: usize, rng: &mut Rng) -> Vec<Point> {
     centres
 }
 
-/// The group of each account, numbered from 0. The same accounts and seed give the same groups.
+/// Returns each account's group, numbered from 0. The result is deterministic for given accounts
+/// and seed.
 pub fn assign(accounts: &[Profile], seed: u64) -> Vec<u16> {
     let points: Vec<Point> = accounts.iter().map(point).collect();
     if points.is_empty() {

@@ -1,20 +1,23 @@
-//! User behaviour: does an account act like itself, or like anybody?
+//! User behaviour detector: scores whether an account acts like itself or like other accounts.
 //!
-//! What an account usually does (hosts, sources, hours, methods: the schema's identity columns; its
-//! tokens and what follows what) is held against what all others do. A value's evidence is
-//! ln p(others) − ln p(itself): a value that the account never had counts the more, the longer the
-//! account was watched and the fewer new values it usually has, and less where its peers (`groups`)
-//! have it. The row's score adds the evidence of its token, which may speak for the account, the
-//! evidence of each column where it speaks against it (a usual desk excuses no strange server), and
-//! the account's risk: what such evidence its latest logons left, as features kept it.
+//! The account's profile covers the schema's identity columns (hosts, sources, hours, methods), its
+//! tokens and its token bigrams. The evidence of a value is the log-likelihood ratio ln p(others) −
+//! ln p(self). A value that is new to the account weighs more if the account has a long, stable
+//! history, and less if its peers (`groups`) use it.
 //!
-//! Profiles are part of the artifact, so that a score is a function of the row alone. Comparing
-//! self with others on commands follows Schonlau, DuMouchel, Ju, Karr, Theus, Vardi ("Computer
-//! intrusion: detecting masquerades", Statistical Science 2001).
+//! A row's score is the sum of:
+//! - the token's evidence, which may be negative;
+//! - each column's positive evidence, so that a familiar workstation does not excuse an unfamiliar
+//!   server;
+//! - the account's risk, which the feature stage accumulates from its recent logons.
 //!
-//! Habits change. A logon's row says which of its values the account has come back to for days
-//! (`features::habits`), and those are not held against it. Commands, which have no time, are
-//! learnt block by block (`moving`).
+//! Profiles are part of the artifact, so a score depends only on the row. Comparing self with
+//! others on commands follows Schonlau, DuMouchel, Ju, Karr, Theus and Vardi ("Computer intrusion:
+//! detecting masquerades", Statistical Science 2001).
+//!
+//! Behaviour changes over time. A logon row marks the values that the account has used on several
+//! days (`features::habits`), and those add no evidence. Commands have no timestamps and are
+//! learned block by block (`adaptive`).
 
 pub mod columns;
 pub mod groups;
@@ -39,7 +42,7 @@ use std::sync::Arc;
 use text::{number, value};
 use threat::{DetectorKind, codec};
 
-/// The catalogue's line.
+/// The catalogue entry for this detector.
 pub const ENTRY: Entry = Entry {
     kind: DetectorKind::Users,
     summary: "an account that acts unlike its own past and its peers",
@@ -48,87 +51,87 @@ pub const ENTRY: Entry = Entry {
     decode: |bytes| Ok(Arc::new(Users::decode(bytes)?)),
 };
 
-/// Version of the artifact's bytes.
+/// Artifact format version.
 const FORMAT: u8 = 2;
 
-/// The version with the same content whose scores know no habits.
+/// The earlier format version. It has the same content, but its scores ignore habits.
 const FIXED_FORMAT: u8 = 1;
 
-/// Weight of the others' habits in what others do after a token.
+/// Weight of the other accounts' unigram distribution when smoothing their bigrams.
 const OTHERS_PRIOR: f64 = 20.0;
 
-/// Weight of an account's tokens in what it does after a token, and of its peers' tokens in its
-/// own: chosen, like the one above, on clean commands alone, where each account's later blocks were
-/// to be told from those of others.
+/// Weight of an account's unigrams when smoothing its bigrams, and of its peers' unigrams when
+/// smoothing its own. Like the weight above, both were tuned on clean commands only, by
+/// distinguishing each account's later blocks from those of other accounts.
 const AFTER_PRIOR: f64 = 2.0;
 const TOKEN_PRIOR: f64 = 1.0;
 
-/// Weight of all others in what an account's peers do.
+/// Weight of all other accounts when smoothing the peer distribution.
 const PEERS_PRIOR: f64 = 20.0;
 
-/// Added to each value's count among others (the Jeffreys prior).
+/// Pseudo-count added to each value among other accounts (Jeffreys prior).
 const UNSEEN: f64 = 0.5;
 
-/// The evidence of a single token at most: one odd command is no masquerade.
+/// Upper bound on one token's evidence: a single unusual command is not a masquerade.
 const TOKEN_MOST: f64 = 2.0;
 
-/// And at least: no command proves who typed it.
+/// Lower bound on one token's evidence: no command proves the user's identity.
 const TOKEN_LEAST: f64 = -6.0;
 
-/// The evidence of one column at most.
+/// Upper bound on one column's evidence.
 const COLUMN_MOST: f64 = 8.0;
 
-/// Rows have to span so many seconds before an hour is one that an account is never seen at: nearly
-/// a day; and nearly a week before a day of the week is.
+/// Minimum training span, in seconds, before the hour (nearly a day) and the weekday (nearly a
+/// week) count as evidence.
 const DAY_WATCHED: f64 = 20.0 * 3_600.0;
 const WEEK_WATCHED: f64 = 6.0 * 86_400.0;
 
-/// One account.
+/// One account's profile and peer group.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Account {
-    /// Hash of its name.
+    /// Hash of the account name.
     id: u64,
     group: u16,
     profile: Profile,
 }
 
-/// What the artifact holds.
+/// The serialized model.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Content {
-    /// Names of the compared columns, to know the schema by.
+    /// Names of the compared columns, used to check the schema.
     kinds: Vec<String>,
     tokens: u16,
-    /// Seconds from the first row to the last.
+    /// Seconds from the first training row to the last.
     span: f64,
     all: Profile,
     groups: Vec<Profile>,
-    /// Ascending by id.
+    /// Sorted by `id`.
     accounts: Vec<Account>,
-    /// Mean score of the training rows: what a benign row scores.
+    /// Mean score of the training rows, which is the benign baseline.
     mean: f32,
 }
 
-/// A trained model.
+/// A trained user behaviour model.
 #[derive(Clone, Debug)]
 pub struct Users {
     format: u8,
     content: Content,
 }
 
-/// What one column says about a row.
+/// One column's evidence about a row.
 struct Evidence {
-    /// Its place among the categories.
+    /// Index among the categories.
     category: usize,
-    /// ln p(others) − ln p(itself).
+    /// ln p(others) − ln p(self).
     amount: f64,
-    /// The account's rows with the value, and its peers'.
+    /// Number of rows with this value for the account, and for its peers.
     own: u64,
     peers: u64,
-    /// It has become a habit that the profile does not know as one.
+    /// Whether the value has become a habit since the profile was trained.
     habit: bool,
 }
 
-/// ln of a positive number, the same bits everywhere.
+/// Returns ln of a positive number, with identical bits on every platform.
 fn ln(x: f64) -> f64 {
     if x >= 1.0 { ln_from_one(x) } else { -ln_from_one(1.0 / x) }
 }
@@ -145,7 +148,7 @@ impl Users {
     /// Loads an artifact.
     ///
     /// # Errors
-    /// [`Error::Codec`] or [`Error::Invalid`] when the bytes are no such model.
+    /// Returns [`Error::Codec`] or [`Error::Invalid`] if the bytes are not a valid model.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let format = if bytes.first() == Some(&FIXED_FORMAT) { FIXED_FORMAT } else { FORMAT };
         let content: Content = codec::decode(format, bytes)?;
@@ -166,7 +169,7 @@ impl Users {
         Ok(Self { format, content })
     }
 
-    /// Whether the rows have the columns that this was trained on.
+    /// Checks that the block has the columns that the model was trained on.
     fn check(&self, block: &Block, columns: &Columns) -> Result<(), Error> {
         let fits = block.schema.tokens == self.content.tokens;
         if fits && names(block, columns) == self.content.kinds {
@@ -180,7 +183,8 @@ impl Users {
         accounts.binary_search_by_key(&id, |a| a.id).ok().map(|at| &accounts[at])
     }
 
-    /// The score of a row; `None` when it names no account, or one without profile and risk.
+    /// Scores a row. Returns `None` if it has no account, or if there is neither a profile nor a
+    /// risk column.
     fn score(&self, block: &Block, columns: &Columns, row: usize) -> Option<f32> {
         let id = account_of(block, columns, row)?;
         let risk = risk_of(block, columns, row);
@@ -193,13 +197,13 @@ impl Users {
         Some((token + sum + risk) as f32)
     }
 
-    /// Evidence of the row's token against the account, after the token before it.
+    /// Returns the evidence of the row's token against the account, given the previous token.
     fn token(&self, account: &Account, block: &Block, row: usize) -> f64 {
         self.moved_token(account, &Profile::default(), AFTER_PRIOR, block, row).min(TOKEN_MOST)
     }
 
-    /// The same without an upper bound, when the account has done more `since` it was trained, and
-    /// with `prior` for [`AFTER_PRIOR`].
+    /// Returns the token evidence without an upper bound. `since` holds the account's activity
+    /// since training, and `prior` replaces [`BIGRAM_PRIOR`].
     fn moved_token(
         &self,
         account: &Account,
@@ -233,7 +237,7 @@ impl Users {
         ln(others / itself).max(TOKEN_LEAST)
     }
 
-    /// Evidence of each compared column that has a value.
+    /// Returns the evidence of each compared column that has a value.
     fn evidence(
         &self,
         account: &Account,
@@ -258,12 +262,12 @@ impl Users {
             let own = &account.profile.kinds[i];
             let others = others(&self.content.all.kinds[i], own, value);
             let peers_share = peers(&group.kinds[i], own, value, others);
-            // As many pseudo-counts as it had different values (Witten, Bell 1991): an account that
-            // roams is expected to roam on.
+            // Use one pseudo-count per distinct value (Witten and Bell 1991): an account that roams
+            // is expected to keep roaming.
             let prior = own.distinct().max(1) as f64;
             let itself = mixed(own.count(value), own.total, peers_share, prior);
-            // What the profile knows scores the same with and without state, so that thresholds
-            // hold in a run that begins without any.
+            // Values established in the profile score the same with and without habit state, so
+            // thresholds remain valid after a cold start.
             let habit = habits.unbounded_shr(i as u32) & 1 == 1
                 && own.count(value) <= u64::from(HABIT_DAYS);
             all.push(Evidence {
@@ -278,25 +282,25 @@ impl Users {
     }
 }
 
-/// `hits` of `total`, drawn to `prior` with a weight.
+/// Returns `hits / total`, smoothed toward `prior` with `weight` pseudo-counts.
 fn mixed(hits: u64, total: u64, prior: f64, weight: f64) -> f64 {
     (hits as f64 + weight * prior) / (total as f64 + weight)
 }
 
-/// Share of a value among all but the account itself.
+/// Returns the frequency of `value` among all other accounts.
 fn others(all: &Counts, own: &Counts, value: u64) -> f64 {
     let hits = all.count(value).saturating_sub(own.count(value)) as f64;
     let total = all.total.saturating_sub(own.total) as f64;
     (hits + UNSEEN) / (total + UNSEEN * (all.distinct() + 1) as f64)
 }
 
-/// Share of a value among the account's peers.
+/// Returns the frequency of `value` among the account's peers.
 fn peers(group: &Counts, own: &Counts, value: u64, others: f64) -> f64 {
     let hits = group.count(value).saturating_sub(own.count(value));
     mixed(hits, group.total.saturating_sub(own.total), others, PEERS_PRIOR)
 }
 
-/// Hash of the account's name, if the row names one.
+/// Returns the hash of the row's account name, if it has one.
 fn account_of(block: &Block, columns: &Columns, row: usize) -> Option<u64> {
     columns.account.map(|c| block.categories[(row, c)]).filter(|&id| id != 0)
 }
@@ -341,7 +345,7 @@ impl Model for Users {
         Explanation { usual, ..explanation }
     }
 
-    /// How well the account is known, and how usual for it is what it did.
+    /// Describes the size of the account's history and how typical this activity is for it.
     fn path(&self, row: &Observed<'_>) -> Vec<String> {
         let (block, columns) = (row.block, Columns::of(&row.block.schema));
         if self.check(block, &columns).is_err() {
@@ -387,7 +391,7 @@ fn times(n: u64) -> String {
     }
 }
 
-/// Evidence against an account in words.
+/// Describes a log-likelihood ratio in words.
 fn whose(evidence: f64) -> String {
     let times = value(evidence.abs().exp().round() as f32);
     match evidence.abs() < 1.5f64.ln() {
@@ -397,7 +401,7 @@ fn whose(evidence: f64) -> String {
     }
 }
 
-/// The model at work; it keeps no state.
+/// A stateless scorer.
 struct UsersScorer(Arc<Users>);
 
 impl Scorer for UsersScorer {

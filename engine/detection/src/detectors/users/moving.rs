@@ -1,4 +1,4 @@
-//! A profile that moves with its owner, for rows that are judged a block at a time.
+//! A profile that adapts to its account, for rows that are scored one block at a time.
 
 use super::columns::Columns;
 use super::profile::Profile;
@@ -6,14 +6,13 @@ use super::{Users, account_of};
 use crate::block::{Block, Token};
 use std::collections::BTreeMap;
 
-/// Weight of an account's tokens in what it does after a token, and the evidence of a token at
-/// most. A profile that keeps up can be trusted further than a fixed one. Chosen on masquerades
-/// made of clean commands.
+/// Bigram smoothing weight and upper bound on a token's evidence. An adaptive profile can be
+/// trusted more than a fixed one. Both were tuned on masquerades built from clean commands.
 const AFTER_PRIOR: f64 = 1.0;
 const TOKEN_MOST: f64 = 3.0;
 
-/// One account's profile with the tokens that it has learnt since training. What peers and others
-/// do stays as it was trained, so that no account teaches anything about another.
+/// One account's profile plus the tokens learned since training. Peer and global statistics stay
+/// fixed, so one account cannot influence another's scores.
 #[derive(Debug)]
 pub struct Moving<'a> {
     model: &'a Users,
@@ -21,13 +20,14 @@ pub struct Moving<'a> {
 }
 
 impl<'a> Moving<'a> {
-    /// As it was trained.
+    /// Creates a profile in its trained state.
     pub fn new(model: &'a Users) -> Self {
         Self { model, since: Profile::default() }
     }
 
-    /// Mean evidence that somebody else gave a block's tokens; `None` without a row or a profile.
-    /// The k-th time of a token weighs 1/k: a loop is one decision, not a hundred.
+    /// Returns the mean evidence that another user produced the block's tokens, or `None` if the
+    /// block is empty or the account has no profile. The k-th occurrence of a token has weight 1/k,
+    /// so a loop does not count as many decisions.
     pub fn score(&self, block: &Block) -> Option<f32> {
         if block.is_empty() {
             return None;
@@ -45,7 +45,7 @@ impl<'a> Moving<'a> {
         Some((sum / weights) as f32)
     }
 
-    /// Takes a block for its owner's.
+    /// Adds a block to the profile as the account's own activity.
     pub fn learn(&mut self, block: &Block) {
         let rows: Vec<usize> = (0..block.len()).collect();
         let new = Profile::learn(block, &Columns::of(&block.schema), &rows);

@@ -1,30 +1,30 @@
-//! What accounts usually do, as counts: of each account, of its peers, of all.
+//! Behaviour profiles: value counts for an account, a peer group or all accounts.
 
 use super::columns::{Columns, Kind};
 use crate::block::Block;
 use serde::{Deserialize, Serialize};
 
-/// Hours of a day; an hour's neighbours count with it, since habits do not end on the hour.
+/// Hours per day. Adjacent hours are counted too, because habits do not end on the hour.
 const HOURS: u64 = 24;
 
-/// How often values occurred.
+/// A frequency table.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Counts {
     /// Sum of the counts.
     pub total: u64,
-    /// Value and count, ascending by value.
+    /// `(value, count)` pairs, sorted by value.
     values: Vec<(u64, u32)>,
 }
 
 impl Counts {
-    /// Counts values in any order.
+    /// Counts `values`, which may be in any order.
     pub fn of(mut values: Vec<u64>) -> Self {
         values.sort_unstable();
         let counted = values.chunk_by(|a, b| a == b).map(|same| (same[0], same.len() as u32));
         Self { total: values.len() as u64, values: counted.collect() }
     }
 
-    /// Counts what another has counted, too.
+    /// Merges `other` into this table.
     pub fn add(&mut self, other: &Self) {
         self.total += other.total;
         for (value, count) in other.iter() {
@@ -35,23 +35,21 @@ impl Counts {
         }
     }
 
-    /// How often the value occurred.
     pub fn count(&self, value: u64) -> u64 {
         let at = self.values.binary_search_by_key(&value, |v| v.0);
         at.map_or(0, |at| u64::from(self.values[at].1))
     }
 
-    /// Different values.
+    /// Returns the number of distinct values.
     pub fn distinct(&self) -> usize {
         self.values.len()
     }
 
-    /// Values with their counts.
     pub fn iter(&self) -> impl Iterator<Item = (u64, u32)> + '_ {
         self.values.iter().copied()
     }
 
-    /// Whether this could have been counted.
+    /// Returns `true` if the values are sorted and the counts are positive and sum to `total`.
     pub fn is_valid(&self) -> bool {
         let sum = self.values.iter().map(|v| u64::from(v.1)).sum::<u64>();
         self.values.is_sorted_by(|a, b| a.0 < b.0)
@@ -60,27 +58,25 @@ impl Counts {
     }
 }
 
-/// Counts of everything that is compared.
+/// Frequency tables for all compared columns and tokens.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Profile {
-    /// Rows counted.
     pub rows: u64,
-    /// By kind, in the order of the columns.
+    /// One table per compared column, in column order.
     pub kinds: Vec<Counts>,
-    /// Tokens.
     pub tokens: Counts,
-    /// Tokens that another one followed.
+    /// Tokens that were followed by another token.
     pub before: Counts,
-    /// Pairs of a token and the one before it, as [`pair`] numbers them.
+    /// Token bigrams, keyed by [`pair`].
     pub pairs: Counts,
 }
 
-/// The number of a pair of tokens.
+/// Packs a token bigram into one key.
 pub fn pair(before: u64, token: u64) -> u64 {
     before << 16 | token
 }
 
-/// The token before a row's own, if its history has one.
+/// Returns the token that precedes a row's own, if any.
 pub fn before(block: &Block, row: usize) -> Option<u64> {
     block.history[row].as_slice().last().map(|&t| u64::from(t))
 }
@@ -109,14 +105,14 @@ impl Profile {
         profile
     }
 
-    /// Whether this is a profile over so many kinds.
+    /// Returns `true` if the profile has `kinds` columns and all of its tables are valid.
     pub fn is_valid(&self, kinds: usize) -> bool {
         let tokens = [&self.tokens, &self.before, &self.pairs];
         self.kinds.len() == kinds && self.kinds.iter().chain(tokens).all(Counts::is_valid)
     }
 }
 
-/// The values that one seen value counts for: an hour's neighbours, too.
+/// Returns the values that one observation counts toward. An hour includes its neighbours.
 fn near(kind: Kind, value: u64) -> Vec<u64> {
     match kind {
         Kind::Hour => [HOURS - 1, 0, 1].map(|step| (value - 1 + step) % HOURS + 1).to_vec(),

@@ -46,8 +46,8 @@ fn block(rows: &[Row], days: f64) -> Block {
     }
 }
 
-/// Accounts 1 to 12: odd ones use hosts 100 and 101 by day, even ones 200 and 201, each half with
-/// commands of its own.
+/// Generates daytime activity for accounts 1 to 12. Odd accounts use hosts 100 and 101, even
+/// accounts use 200 and 201, and each half has its own commands.
 fn usual(count: usize, seed: u64) -> Vec<Row> {
     let mut rng = Rng::new(seed);
     (0..count)
@@ -117,7 +117,7 @@ fn strange_rows_stand_out_of_usual_ones() {
     let model = trained(14.0);
     let number = |s: &RowScore| if let RowScore::Score(s) = s { *s } else { f32::NAN };
     let quiet: Vec<f32> = score(&model, &usual(300, 2)).iter().map(number).collect();
-    // The same rows, each said to be of an account of the other half.
+    // The same kind of rows, each attributed to an account from the other half.
     let swapped: Vec<Row> =
         usual(300, 3).into_iter().map(|r| (r.0 % 12 + 1, r.1, r.2, r.3, r.4, r.5)).collect();
     let loud: Vec<f32> = score(&model, &swapped).iter().map(number).collect();

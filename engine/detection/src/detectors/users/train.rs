@@ -1,4 +1,4 @@
-//! Learning: rows by account, peers by what they do, counts of each and of all.
+//! Training: groups rows by account, clusters accounts into peer groups, and builds their profiles.
 
 use super::columns::Columns;
 use super::profile::Profile;
@@ -7,21 +7,22 @@ use crate::block::Block;
 use crate::detector::{Error, TrainOptions};
 use std::collections::BTreeMap;
 
-/// Rows of known accounts needed in all: fewer are no habits.
+/// Minimum total number of rows that have an account.
 const ROWS_LEAST: usize = 50;
 
-/// Rows of an account from which it has a profile.
+/// Minimum number of rows for an account to get a profile.
 const ACCOUNT_ROWS: usize = 10;
 
-/// Accounts profiled: those with the most rows. What a large site has on its busiest servers;
-/// grouping them takes a second at most.
+/// Maximum number of profiles; the most active accounts are chosen. This covers the busiest servers
+/// of a large site, and clustering them takes at most a second.
 const ACCOUNTS: usize = 8_192;
 
 impl Users {
-    /// Learns from benign rows.
+    /// Trains on benign rows.
     ///
     /// # Errors
-    /// [`Error::TooFewRows`] when the schema names no account or too few rows do.
+    /// Returns [`Error::TooFewRows`] if the schema has no account column or too few rows have an
+    /// account.
     pub fn train(block: &Block, options: &TrainOptions) -> Result<Self, Error> {
         let columns = Columns::of(&block.schema);
         let mut by_account: BTreeMap<u64, Vec<usize>> = BTreeMap::new();

@@ -1,16 +1,16 @@
-//! A shard's state as pieces for another process.
+//! Checkpointing and restoring a shard's state.
 
 use super::Featurizer;
 use crate::features::source_state::Source;
 use crate::features::state::{Error, Kind, Piece, piece, state};
 
 impl Featurizer {
-    /// What changed since this was last called, at a batch boundary; each piece with its entity as
-    /// owner. The first call begins the noting of changes and gives nothing.
+    /// Returns the entries that changed since the last call, each owned by its entity. Call this at
+    /// a batch boundary. The first call enables change tracking and returns nothing.
     pub fn take_changed(&mut self) -> Vec<Piece> {
         let mut all = Vec::new();
         self.hot.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
-        // What became hot again is told as such.
+        // An entity that became hot again is emitted from the hot table.
         let hot = &self.hot;
         self.compact.take_changed(|key, owner, s| {
             if !hot.holds(key) {
@@ -25,11 +25,11 @@ impl Featurizer {
         all
     }
 
-    /// Goes on with a piece, in the place of what is known of it here. Pieces are given oldest
-    /// first, so that what makes room when there are too many is the oldest.
+    /// Restores an entry, replacing any local state for its key. Pass entries oldest first, so that
+    /// the oldest are evicted on overflow.
     ///
     /// # Errors
-    /// When it is no such state; nothing is changed then.
+    /// Fails without changing anything if the entry is invalid.
     pub fn restore(&mut self, piece: &Piece) -> Result<(), Error> {
         let key = piece.key;
         match piece.kind()? {
@@ -38,7 +38,7 @@ impl Featurizer {
                 *self.compact.touch(key) = source.compact;
                 *self.hot.touch(key) = source;
             }
-            // It had to make room where it comes from: its windows are forgotten here, too.
+            // The entity was evicted on the sending node, so drop its windows here too.
             Kind::Compact => {
                 let compact = state(piece)?;
                 *self.compact.touch(key) = compact;

@@ -21,7 +21,7 @@ fn logon(time: Timestamp, account: u32, server: u32) -> Event {
     event
 }
 
-/// Four accounts, each with a server of its own, and a model of their first two weeks.
+/// Four accounts, each with its own server, and a model trained on their first two weeks.
 struct Site {
     around: Surroundings,
     model: Users,
@@ -43,7 +43,7 @@ impl Site {
         Self { around, model: model.unwrap() }
     }
 
-    /// The score of account 0 on a server.
+    /// Scores a logon by account 0 to `server`.
     fn score(&mut self, time: Timestamp, server: u32) -> f32 {
         self.model.explain(&rows(&mut self.around, vec![logon(time, 0, server)]), 0).score
     }

@@ -1,4 +1,4 @@
-//! What is carried to another engine lets it go on to the very same bits.
+//! Tests that an engine restored from a checkpoint produces bit-identical results.
 
 use super::*;
 use crate::calibration::Budget;
@@ -15,8 +15,8 @@ use threat::{Body, Endpoint, Event, EventBatch, Host, Timestamp, Verdict};
 
 static RULES: LazyLock<Arc<RuleSet>> = LazyLock::new(|| Arc::new(RuleSet::load(true, &[]).0));
 
-/// What an event is made of: class, source, destination, port, seconds since the one before, and
-/// what else it says.
+/// Event parameters: class, source, destination, port, seconds since the previous event, and a seed
+/// for the other fields.
 type Made = (u8, u8, u8, u8, u16, u8);
 
 fn body(class: u8, to: u8, says: u8) -> Body {
@@ -66,7 +66,7 @@ fn event((class, from, to, port, _, says): Made, time: Timestamp) -> Event {
     event
 }
 
-/// Batches of a few events each. Their times never go back.
+/// Builds small batches with non-decreasing times.
 fn batches(made: &[Made]) -> Vec<Arc<EventBatch>> {
     let mut time = Timestamp::from_micros(1_700_000_000_000_000);
     let mut events = made.iter().map(|made| {
@@ -105,7 +105,7 @@ impl Shell {
         (features, verdicts)
     }
 
-    /// Takes what changed; how many pieces that were.
+    /// Takes a checkpoint and returns the number of changed entries.
     fn take(&mut self) -> usize {
         let taken: Vec<Piece> =
             self.engine.take_changed().into_iter().chain(self.around.take_changed()).collect();
@@ -114,7 +114,7 @@ impl Shell {
         count
     }
 
-    /// Another process that goes on with what was taken.
+    /// Returns a new instance restored from the checkpoints.
     fn restored(&self) -> Self {
         let mut other = Self::new();
         for piece in self.kept.values() {
@@ -129,7 +129,7 @@ impl Shell {
 }
 
 fn made() -> impl Strategy<Value = Made> {
-    // Mostly within the windows, and now and then after them.
+    // Most gaps fall within the windows, and a few exceed them.
     let gap = prop_oneof![8 => 0u16..20, 1 => 0u16..4_000];
     (0u8..5, any::<u8>(), 0u8..12, any::<u8>(), gap, any::<u8>())
 }

@@ -1,8 +1,8 @@
-//! A node's surroundings as pieces for another process.
+//! Checkpointing and restoring cross-shard state.
 //!
-//! Entities of several workloads move what is kept here, and workloads go to different nodes. So a
-//! piece may meet state that the node has of its own: sketches of who was seen are united, and of
-//! two profiles the one that has seen more stays. Either way nothing is counted twice.
+//! Entities from several workloads update this state, and workloads can move to different nodes, so
+//! a restored entry may meet local state. Distinct-count sketches are merged by union, and of two
+//! profiles the one with more observations wins. Nothing is counted twice.
 
 use super::{Destination, Surroundings};
 use crate::features::account::{Account, Novelty};
@@ -12,8 +12,9 @@ use crate::features::source_state::TEN_MINUTES;
 use crate::features::state::{Error, Kind, Piece, piece, state};
 
 impl Surroundings {
-    /// What changed since this was last called, at a batch boundary; each piece with the groups of
-    /// the entities that changed it. The first call begins the noting of changes and gives nothing.
+    /// Returns the entries that changed since the last call, each with the groups of the entities
+    /// that changed it. Call this at a batch boundary. The first call enables change tracking and
+    /// returns nothing.
     pub fn take_changed(&mut self) -> Vec<Piece> {
         let mut all = Vec::new();
         self.destinations.take_changed(|key, owner, s| all.push(piece(key, owner, s)));
@@ -31,10 +32,10 @@ impl Surroundings {
         all
     }
 
-    /// Goes on with a piece, beside what is known here.
+    /// Merges an entry into the local state.
     ///
     /// # Errors
-    /// When it is no such state; nothing is changed then.
+    /// Fails without changing anything if the entry is invalid.
     pub fn restore(&mut self, piece: &Piece) -> Result<(), Error> {
         let key = piece.key;
         match piece.kind()? {
@@ -57,7 +58,7 @@ impl Surroundings {
                     *here = there;
                 }
             }
-            // Of one entity, which is judged in one place at a time.
+            // This state belongs to one entity, which only one node analyzes at a time.
             Kind::LogonSource => *self.logon_sources.touch(key) = state(piece)?,
             Kind::Witnesses => *self.witnesses.touch(key) = state(piece)?,
             Kind::Novelty => {

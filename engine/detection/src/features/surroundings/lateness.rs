@@ -1,4 +1,5 @@
-//! Which events arrive out of order, judged for each sending host by its own clock.
+//! Detects late events, using one watermark per sending host so that each is compared with its own
+//! clock.
 
 use crate::features::table::StateTable;
 use crate::features::timelines::MAX_JUMP;
@@ -11,7 +12,8 @@ use threat::{Event, SourceId, Timestamp};
 /// Sending hosts with a watermark, in about 4 MB. An evicted host's next event is on time.
 const MAX_HOSTS: usize = 65_536;
 
-/// After so many late events in a row the host's clock was set back, or another capture began.
+/// This many consecutive late events mean that the host's clock was set back or a new capture
+/// started.
 const LATE_IN_A_ROW: u32 = 64;
 
 /// Untyped fields that name the host that wrote a record.
@@ -19,7 +21,7 @@ const HOST_FIELDS: [&str; 4] = ["Computer", "host.name", "host", "_system_name"]
 
 #[derive(Clone, Copy, Default)]
 struct Watermark {
-    /// The latest start.
+    /// The latest event start time.
     newest: Option<Timestamp>,
     late_run: u32,
     /// The previous event was far ahead and did not move the mark.
@@ -27,8 +29,8 @@ struct Watermark {
 }
 
 impl Watermark {
-    /// A log has its connections in the order of their starts or, as Zeek writes them, of their
-    /// ends. In either none was over before another began that comes earlier, however long it was.
+    /// Logs order connections by start time or, like Zeek, by end time. In both orders, a
+    /// connection never ends before an earlier record's start, whatever its duration.
     fn is_late(&mut self, event: &Event) -> bool {
         let newest = *self.newest.get_or_insert(event.time);
         // One line with a wrong date does not move the mark; a second one in a row confirms it.
@@ -60,7 +62,7 @@ fn sending_host(event: &Event) -> u64 {
 /// The watermarks of all sending hosts.
 pub(super) struct Lateness {
     marks: StateTable<Watermark>,
-    /// By source: what its hosts' keys are derived from, and its late events.
+    /// Per source: the salt for its hosts' keys, and its late event count.
     sources: BTreeMap<SourceId, (u64, u64)>,
     salts: u64,
 }

@@ -1,4 +1,4 @@
-//! What is known of a source of logons.
+//! Per-source logon state, with deduplication of failures that several logs report.
 
 use crate::features::sketch::{Distinct, Halves};
 use crate::features::source_state::{HOUR, TEN_MINUTES};
@@ -8,34 +8,34 @@ use threat::entropy::mix64;
 use threat::event::Authentication;
 use threat::{Event, SourceId, Timestamp};
 
-/// Seconds within which several witnesses tell of the same attempts: sshd and PAM both log each,
+/// Reports within this many seconds describe the same attempts. Both sshd and PAM log each attempt,
 /// and a network sensor sees it too.
 const SAME_ATTEMPTS: f64 = 1.0;
 
-/// Witnesses that are told apart within that time; more share a place.
+/// Number of reporters tracked within that interval. Further ones share the last slot.
 const WITNESSES: usize = 6;
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(in crate::features) struct LogonSource {
     pub(super) failures: Halves<u32>,
     failures_long: Halves<u32>,
-    /// When the attempts began that witnesses now tell of.
+    /// Start of the current deduplication interval.
     last_failure: Timestamp,
     pub(super) users: Halves<Distinct<2>>,
 }
 
-/// Failures of one source that were told of within [`SAME_ATTEMPTS`].
+/// The failures reported for one source within [`DEDUP_SECONDS`].
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
 pub(in crate::features) struct Witnesses {
-    /// By witness.
+    /// `(reporter, failures)` pairs.
     by: [(u32, u32); WITNESSES],
-    /// The most that one witness told of.
+    /// The highest count from any one reporter.
     most: u32,
 }
 
 impl Witnesses {
-    /// How many attempts are new, now that a witness tells of some more. One witness tells of each
-    /// attempt once, so that there were as many as the most talkative one has told of.
+    /// Adds `attempts` from `reporter` and returns how many are new. Each reporter logs an attempt
+    /// once, so the true count is the maximum over reporters.
     fn new_attempts(&mut self, witness: u32, attempts: u32) -> u32 {
         let place = self.by.iter().position(|(who, told)| *who == witness || *told == 0);
         let (who, told) = &mut self.by[place.unwrap_or(WITNESSES - 1)];
@@ -57,7 +57,7 @@ impl LogonSource {
         }
     }
 
-    /// One more witness of failures, after the windows were moved.
+    /// Records a reported failure. The windows must already be advanced.
     pub(super) fn fail(
         &mut self,
         told: &mut Witnesses,
@@ -74,13 +74,13 @@ impl LogonSource {
         }
     }
 
-    /// Failures in an hour.
+    /// Returns the number of failures in the one-hour window.
     pub(super) fn failures_long(&self) -> f32 {
         self.failures_long.total()
     }
 }
 
-/// Who tells of a failure: a log, and in it one kind of message.
+/// Identifies the reporter of a failure by its log and message type.
 fn witness(log: SourceId, event: &Event, auth: &Authentication) -> u32 {
     let port = event.src.as_ref().is_some_and(|src| src.port.is_some());
     let kind = u64::from(port) | u64::from(auth.invalid_user) << 1;
@@ -98,7 +98,7 @@ mod tests {
     use threat::event::{Authentication, Origin, Outcome};
     use threat::{Body, Endpoint, Event, EventBatch, Host, Timestamp};
 
-    /// A refused logon from one source, as one kind of message tells of it.
+    /// Builds a failed logon from one source, as one message type reports it.
     fn failure(at: f64, method: Option<&str>) -> Event {
         let time = Timestamp::from_micros(1_700_000_000_000_000).plus_secs(at);
         let body = Authentication {

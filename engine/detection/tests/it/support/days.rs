@@ -1,5 +1,6 @@
-//! Days as the rules see them: generated traffic written as Zeek logs and `auth.log` and read back,
-//! or logs that are there; judged without models and told as incidents.
+//! Runs traffic through the rules, without models, and groups the results into incidents. The input
+//! is either existing logs or generated traffic, which is written as Zeek logs and `auth.log` and
+//! parsed back.
 
 use detection::calibration::Budget;
 use detection::engine::Engine;
@@ -16,24 +17,24 @@ use threat::{EventBatch, Incident, SourceId, SourceNames, Threat, Timestamp};
 use traffic::writers::{Format, Writer};
 use traffic::{Label, Scenario, Traffic};
 
-/// Seconds of traffic that are written before they are read: what a batch spans at most.
+/// Seconds of traffic written before each read, which is the maximum span of a batch.
 const SLICE: f64 = 30.0;
 
-/// What became of a scenario.
+/// The result of running a scenario.
 pub struct Told {
-    /// Records that were judged.
+    /// Number of records analyzed.
     pub events: u64,
     /// The incidents, most severe first.
     pub incidents: Vec<Incident>,
-    /// The threats behind them.
+    /// The findings behind the incidents.
     pub threats: Vec<Threat>,
-    /// The campaigns that were in it.
+    /// The campaigns in the scenario.
     pub labels: Vec<Label>,
 }
 
 impl Told {
-    /// Whether somebody of a campaign is told as what it is. An insider is told by what is taken
-    /// where the account has no past.
+    /// Returns `true` if an actor of the campaign has a finding of the right class. Exfiltration
+    /// also counts for an insider, whose account may have no history.
     pub fn finds(&self, label: &Label) -> bool {
         let class = label.kind.class();
         let fits = |told| told == class || (class, told) == (InsiderMisuse, Exfiltration);
@@ -104,7 +105,7 @@ impl Judge {
         while self.judgement.settle_next().is_some() {}
     }
 
-    /// Judges what was written, in the order of the batches' times.
+    /// Parses and analyzes the written logs, in batch time order.
     fn read(&mut self, streams: &mut [Stream]) {
         let mut batches = Vec::new();
         for stream in streams {
@@ -119,7 +120,7 @@ impl Judge {
     }
 }
 
-/// Runs a scenario through rules.
+/// Runs a scenario through the rules.
 pub fn tell(rules: &Arc<RuleSet>, scenario: &Scenario) -> Told {
     let mut judge = Judge::new(rules);
     let mut streams = streams(scenario.start);
@@ -138,7 +139,7 @@ pub fn tell(rules: &Arc<RuleSet>, scenario: &Scenario) -> Told {
     judge.told(traffic.labels())
 }
 
-/// Runs logs of one sensor through rules.
+/// Runs one sensor's logs through the rules.
 pub fn tell_logs(rules: &Arc<RuleSet>, files: &[PathBuf]) -> Told {
     let mut judge = Judge::new(rules);
     let mut batches = Vec::new();

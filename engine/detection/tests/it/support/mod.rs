@@ -1,4 +1,4 @@
-//! What the rule tests share: crafted events, and events out of JSON.
+//! Shared helpers for rule tests: crafted events and events parsed from JSON.
 
 pub mod days;
 pub mod pack_cases;
@@ -9,14 +9,14 @@ use std::path::{Path, PathBuf};
 use threat::event::{Flow, Origin};
 use threat::{Body, Endpoint, Event, Host, SourceId, Timestamp};
 
-/// A folder of the public data beside the project, if it is there.
+/// Returns a directory of the public data sets next to the project, if it exists.
 pub fn data(name: &str) -> Option<PathBuf> {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
     let path = Path::new(root).join(name);
     path.is_dir().then_some(path)
 }
 
-/// All files of that extension in a folder and below, sorted.
+/// Returns all files with `extension` under `dir`, sorted.
 pub fn files_under(folder: &Path, extension: &str) -> Vec<PathBuf> {
     let mut found = Vec::new();
     let mut folders = vec![folder.to_owned()];
@@ -34,17 +34,17 @@ pub fn files_under(folder: &Path, extension: &str) -> Vec<PathBuf> {
     found
 }
 
-/// An event at a second of event time.
+/// Builds an event at `secs` seconds of event time.
 pub fn event(product: &str, service: &str, secs: i64, body: Body) -> Event {
     Event::new(Timestamp::from_micros(secs * 1_000_000), Origin::new(product, service), body)
 }
 
-/// A side of a communication.
+/// Builds an endpoint.
 pub fn side(host: &str, port: u16) -> Option<Endpoint> {
     Some(Endpoint { host: Host::parse(host), port: Some(port) })
 }
 
-/// A Zeek flow between two sides.
+/// Builds a Zeek flow between two hosts.
 pub fn flow(secs: i64, src: &str, dst: &str, port: u16, flow: Flow) -> Event {
     let mut e = event("zeek", "conn", secs, Body::Flow(flow));
     e.src = side(src, 40_000);
@@ -52,7 +52,7 @@ pub fn flow(secs: i64, src: &str, dst: &str, port: u16, flow: Flow) -> Event {
     e
 }
 
-/// The events of a text of one or several JSON objects, as they are read from a log.
+/// Parses one or more JSON objects into events with the log decoder.
 pub fn events(text: &str) -> Vec<Event> {
     let mut decoder = Decoder::new(SourceId(1), Options::default());
     for json in serde_json::Deserializer::from_str(text).into_iter::<Json>() {

@@ -1,4 +1,4 @@
-//! Crafted events for the shipped rules: one attack for each, and what ordinary hosts do.
+//! Crafted events for the built-in rules: one attack per rule, plus benign activity.
 
 use crate::support::{event, flow, side};
 use detection::rules::{WindowField as W, WindowValues};
@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use threat::event::{Authentication, ConnState, Dns, Finding, Flow, Http, Outcome, Protocol};
 use threat::{Body, Event, Severity};
 
-/// An event with the window fields it comes with.
+/// An event with its window values.
 pub type Case = (Event, WindowValues);
 
 fn window(values: &[(W, f32)]) -> WindowValues {
@@ -32,7 +32,7 @@ fn flow_case(dst: &str, port: u16, state: ConnState, values: &[(W, f32)]) -> Cas
     (flow(0, "192.168.1.9", dst, port, tcp(state)), window(values))
 }
 
-/// An answer to SSDP discovery: from the service's port to a port of the client, one way.
+/// Builds an SSDP discovery response: a one-way flow from the service port to a client port.
 fn discovery_answer(values: &[(W, f32)]) -> Case {
     let one_way = Flow { protocol: Protocol::Udp, state: ConnState::S0, ..Flow::default() };
     let mut e = flow(0, "192.168.1.9", "192.168.1.20", 44_232, one_way);
@@ -93,7 +93,7 @@ fn sip_case() -> Case {
     (e, WindowValues::default())
 }
 
-/// One event for every stateless rule of the pack, by the rule's title.
+/// Returns one event for every stateless built-in rule, keyed by the rule's title.
 pub fn attacks() -> BTreeMap<&'static str, Case> {
     let mut all = scans();
     all.extend(control_and_movement());
@@ -329,7 +329,7 @@ fn agents_and_findings() -> BTreeMap<&'static str, Case> {
     ])
 }
 
-/// One connection, whose keep-alives a sensor tells of one by one.
+/// A single connection whose keep-alives the sensor logs individually.
 const KEPT_OPEN: [(W, f32); 5] = [
     (W::PairCount, 248.0),
     (W::PairInterval, 301.6),
@@ -338,7 +338,7 @@ const KEPT_OPEN: [(W, f32); 5] = [
     (W::PairAge, 86_000.0),
 ];
 
-/// What ordinary hosts do, at the edge of it.
+/// Returns benign cases that lie close to the rules' thresholds.
 pub fn ordinary() -> Vec<Case> {
     use ConnState::{S0, SF};
     let browser = "Mozilla/5.0 (Windows NT 10.0; Win64; x64) Gecko/20100101 Firefox/128.0";

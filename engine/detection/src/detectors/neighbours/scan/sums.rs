@@ -1,46 +1,46 @@
-//! Rough comparison of a row with all points, by the widest instructions there are.
+//! SIMD kernels that compare a quantized row with all points.
 //!
-//! Compilers only use what every processor of a kind has, and do not find the one instruction that
-//! adds the differences of eight bytes. What takes most of the time is therefore built a second
-//! time for AVX2 and chosen when a sample is loaded. The sums are the same: they are whole numbers.
+//! The compiler targets only baseline instructions and does not emit the instruction that sums
+//! eight absolute byte differences. The hot loop therefore has an AVX2 version, selected when a
+//! sample is loaded. The sums are integers, so both versions agree exactly.
 
 use super::{EIGHT, LANES};
 
-/// Points whose words a register holds.
+/// Number of points per register, one word each.
 const WORDS: usize = 4;
 
-/// Registers of a group.
+/// Number of registers per group.
 const REGISTERS: usize = LANES / WORDS;
 
-/// The bytes of eight columns for the points of a group: a word each.
+/// The bytes of eight columns for all points in a group, one word per point.
 pub(super) type Eight = [[u64; WORDS]; REGISTERS];
 
 /// One sum for each point of a group.
 pub(super) type Sums = [i16; LANES];
 
-/// The sums of a group, and the least of them.
+/// The sums of a group and their minimum.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub(super) struct Compared {
     pub sums: Sums,
     pub least: i16,
 }
 
-/// Sums the differences of bytes between points (`groups x eights`) and a row, less what each point
-/// was rounded. 128 columns of bytes that differ by 255 are within an `i16`.
+/// A kernel that sums the absolute byte differences between points (`groups x chunks`) and a row,
+/// minus each point's rounding error. 128 columns that differ by 255 still fit in an `i16`.
 pub(super) type Apart = fn(&[Eight], &[u64], &[Sums], &mut [Compared]);
 
-/// Where the word of a lane is: its register, and its place there. Four registers of words end as
-/// one of sums, the first words of all four first.
+/// Returns the register and word index of a lane. Four registers of words are packed into one
+/// register of sums, starting with the first word of each.
 pub(super) fn place(lane: usize) -> (usize, usize) {
     (lane / 16 * 4 + lane % 4, lane % 16 / 4)
 }
 
-/// The fastest on this processor.
+/// Returns the fastest kernel that this CPU supports.
 pub(super) fn fastest() -> Apart {
     #[cfg(target_arch = "x86_64")]
     #[expect(unsafe_code, reason = "compilers cannot know the processor; it is four times faster")]
     if std::arch::is_x86_feature_detected!("avx2") {
-        // SAFETY: the function is safe but for needing AVX2, which this processor has.
+        // SAFETY: the function's only requirement is AVX2, which was detected above.
         return |points, row, rounded, found| unsafe { avx2::apart(points, row, rounded, found) };
     }
     apart
@@ -74,7 +74,8 @@ mod avx2 {
         _mm256_setr_epi64x(*a as i64, *b as i64, *c as i64, *d as i64)
     }
 
-    /// Sums of 16 bits, as [`super::place`] says. None is longer.
+    /// Packs the sums into 16-bit lanes in the order of [`super::lane_position`]. Every sum fits in
+    /// 16 bits.
     #[target_feature(enable = "avx2")]
     fn gather([a, b, c, d, e, f, g, h]: [__m256i; REGISTERS]) -> Sums {
         let mut lanes = Sums::default();
@@ -111,7 +112,7 @@ fn apart(points: &[Eight], row: &[u64], rounded: &[Sums], found: &mut [Compared]
     }
 }
 
-/// A group's sums less what its points were rounded.
+/// Subtracts each point's rounding error from a group's sums.
 #[inline(always)]
 fn less(mut sums: Sums, rounded: &Sums) -> Compared {
     sums.iter_mut().zip(rounded).for_each(|(sum, rounded)| *sum = sum.saturating_sub(*rounded));
