@@ -1,7 +1,7 @@
-//! What it costs nodes to share threats: folding, telling, repairing, starting with a million.
-//! Three members in one process, with mutual TLS between them and files of their own.
+//! Benchmarks finding replication: merging, pushing, anti-entropy repair, and startup with a
+//! million findings. Three members run in one process, with mutual TLS and separate files.
 //!
-//! `cargo run --release -p cluster --features sim --example shared_threats -- FOLDER [THREATS]`
+//! `cargo run --release -p cluster --features sim --example shared_threats -- DIR [FINDINGS]`
 
 use cluster::consensus::{Fatal, Profile, Storage};
 use cluster::coordinator::TokioClock;
@@ -40,7 +40,7 @@ async fn main() -> Fallible<()> {
     }
     told(&eu, &[&us, &ap], &next).await?;
     alike(&[&eu, &us, &ap]).await?;
-    // One member is away; then it is back, and each side knows ten thousand that the other lacks.
+    // Simulate a member that returns from an outage with differences on both sides.
     for differences in [1_000, 10_000] {
         repaired(&world, &[&eu, &us], differences, &next).await?;
     }
@@ -50,7 +50,8 @@ async fn main() -> Fallible<()> {
     started(&world, many).await
 }
 
-/// Callers that fold one threat after the other, on this node's disk and `need` others'.
+/// Measures concurrent callers that each write one finding at a time, durably here and on `need`
+/// peers.
 async fn folds(own: &Member, next: &Arc<AtomicU32>, callers: u32, need: usize) -> Fallible<()> {
     let until = Instant::now() + Duration::from_secs(3);
     let mut tasks = tokio::task::JoinSet::new();
@@ -81,7 +82,7 @@ async fn folds(own: &Member, next: &Arc<AtomicU32>, callers: u32, need: usize) -
     Ok(())
 }
 
-/// How long it takes until others know a threat.
+/// Measures the time until a finding reaches the peers.
 async fn told(own: &Member, others: &[&Member], next: &AtomicU32) -> Fallible<()> {
     let mut took = Vec::new();
     for _ in 0..50 {
@@ -99,7 +100,7 @@ async fn told(own: &Member, others: &[&Member], next: &AtomicU32) -> Fallible<()
     Ok(())
 }
 
-/// A new member that knows others than those that are there.
+/// Measures the repair of a new member whose findings differ from the cluster's.
 async fn repaired(
     world: &World,
     there: &[&Member],
@@ -112,7 +113,7 @@ async fn repaired(
     let common = there[0].replication();
     let known = common.list(&replication::Query::default()).await.known;
     own.fold((from..from + differences).map(record).collect()).await?;
-    // All that is there but the last ones.
+    // Give it all existing findings except the most recent ones.
     let lacked = from.saturating_sub(differences);
     for part in (0..lacked).collect::<Vec<_>>().chunks(4_096) {
         own.fold(part.iter().map(|n| record(*n)).collect()).await?;
@@ -135,7 +136,7 @@ async fn repaired(
     Ok(())
 }
 
-/// Folding so many, and starting with them.
+/// Measures bulk writing, and startup with that many findings.
 async fn started(world: &World, many: u32) -> Fallible<()> {
     let own = world.alone("alone")?;
     let since = Instant::now();
@@ -158,7 +159,7 @@ async fn started(world: &World, many: u32) -> Fallible<()> {
     Ok(())
 }
 
-/// Waits until all know the same.
+/// Waits until all replicas have the same digest.
 async fn alike(members: &[&Member]) -> Fallible<()> {
     let until = Instant::now() + LONG;
     loop {
@@ -202,7 +203,7 @@ impl World {
         Ok(replication::Storage::open(&self.path(name), "acme", fatal())?)
     }
 
-    /// The threats of a node that is no member.
+    /// Opens a replica outside the cluster.
     fn alone(&self, name: &str) -> Fallible<Arc<Replication>> {
         let replica = Replica { node: 99, incarnation: 1 };
         let storage = self.storage(name)?;
@@ -254,7 +255,7 @@ fn wall() -> replication::Wall {
     Arc::new(|| Timestamp::from_micros(1))
 }
 
-/// A threat as detection makes it: a few targets, a rule.
+/// Returns a typical finding with a few targets and one rule.
 fn record(n: u32) -> Record {
     let mut rng = Rng::new(u64::from(n));
     let entity = Entity::Host(Host::parse(&format!("10.{}.{}.{}", n >> 16, n >> 8 & 255, n & 255)));

@@ -1,8 +1,8 @@
-//! Agreement on the control log: Raft, by openraft, behind this module. Nothing of openraft's is in
-//! what other crates see.
+//! Raft consensus on the control log, built on openraft. No openraft type is exposed to other
+//! crates.
 //!
-//! [`Consensus`] is one node's part. It reaches the others over a [`Wire`] and answers them through
-//! its [`Responder`]; it keeps what it must not forget in a [`Storage`].
+//! [`Consensus`] is the local Raft node. It sends RPCs through a [`RaftTransport`], serves them
+//! through its [`RaftHandler`], and persists its state in a [`ConsensusStorage`].
 
 mod beats;
 mod error;

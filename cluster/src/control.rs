@@ -1,4 +1,5 @@
-//! What is asked on [`Lane::Control`](crate::fabric::Lane::Control), and who asks.
+//! The RPC protocol of [`Lane::Control`](crate::transport::Lane::Control), and its client
+//! functions.
 
 use crate::BoxFuture;
 use crate::coordinator::{Beat, Moves, View};
@@ -15,113 +16,108 @@ use threat::exception::Exception;
 use threat::{ThreatId, codec};
 use tokio::time::{Instant, sleep};
 
-/// The format of the messages.
+/// The version of the message encoding.
 const VERSION: u8 = 3;
 
-/// Pause before a node that knows of no leader is asked again.
+/// Delay before retrying when no node knows a leader.
 const NO_LEADER_PAUSE: Duration = Duration::from_millis(50);
 
-/// How every release starts its refusal of a request that it cannot decode.
+/// The prefix with which every release rejects a request that it cannot decode.
 pub(crate) const UNDECODABLE: &str = "not a message";
 
 /// The refusal of [`ControlRequest::HandleIf`] when its condition fails.
 pub const CONFLICT: &str = "the finding was changed since you read it; read it again";
 
-/// What a node is asked.
+/// A request on the control lane. Followers answer "leader only" requests with
+/// [`ControlResponse::Elsewhere`].
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ControlRequest {
-    /// How it is.
+    /// Returns the node's status.
     Status {
-        /// With the digest of its control log, for which all of that is read.
+        /// Whether to include the control log's digest, which reads the entire state.
         digest: bool,
     },
-    /// A new node wants an id. The leader gives it.
+    /// Reserves an id for a new node. Leader only.
     Id {
-        /// Where the node will listen.
+        /// The address on which the node will listen.
         address: String,
     },
-    /// A node that has an id listens now, and wants to be taken in, or is back. The leader does it.
+    /// Admits a listening node that has an id, or readmits it after a restart. Leader only.
     Arrive {
-        /// Its id.
         id: u64,
-        /// Where it listens.
         address: String,
-        /// How often its state was opened.
+        /// Increases each time the node opens its state.
         incarnation: u64,
-        /// Whether it is to vote.
+        /// Whether the node should become a voter.
         votes: bool,
     },
-    /// Propose a command. Any node passes it on to the leader.
+    /// Proposes a command. Followers forward it to the leader.
     Propose(Box<Request>),
-    /// Let a member vote. The leader does it.
+    /// Makes the named member a voter. Leader only.
     Promote(String),
-    /// Let a member vote no more. The leader does it.
+    /// Makes the named member a learner. Leader only.
     Demote(String),
-    /// Let a member go for good. The leader does it.
+    /// Removes the named member permanently. Leader only.
     Remove(String),
-    /// Make a snapshot of the control log.
+    /// Triggers a snapshot of the control log.
     Snapshot,
-    /// The flags of the control log.
+    /// Returns the control log's flags.
     Flags {
-        /// Whether they must have everything that was answered before: the leader then asks a
-        /// majority. Else they are as the node has them.
+        /// Whether the leader must confirm the read with a quorum. Otherwise the node returns its
+        /// local, possibly stale state.
         linearizable: bool,
     },
-    /// Threats, as the node that is asked has them.
+    /// Lists findings from the node's replica.
     Threats(Box<Query>),
-    /// Write what a person says of a threat. Any node does it.
+    /// Applies a triage update to a finding, on any node.
     Handle {
-        /// Which threat.
         id: ThreatId,
-        /// What is said.
         said: Box<Said>,
     },
-    /// A node is there.
+    /// Delivers a heartbeat.
     Beat(Box<Beat>),
-    /// A node wants to act for longer for what it owns. The leader answers.
+    /// Renews leases. Leader only.
     Renew(Vec<Renewal>),
-    /// A node has stopped to act for these workloads, under these epochs. For the leader.
+    /// Releases leases, given as `(workload, epoch)`. Leader only.
     Release(Vec<(u32, u64)>),
-    /// Regions, workloads and leases, as the node sees them.
+    /// Returns the node's view of regions, workloads and leases.
     Regions,
-    /// The same; the leader answers.
+    /// Like [`Self::Regions`], but leader only.
     LeaderRegions,
-    /// What would move if a region had this order, or none. The leader answers.
+    /// Plans the moves that a region directive would cause, without applying them. Leader only.
     WouldMove {
-        /// Its name.
         region: String,
-        /// What would be ordered.
+        /// `None` previews clearing the directive.
         order: Option<Order>,
     },
     /// A call in the format of older releases; see [`crate::rpc`].
     Models(Vec<u8>),
-    /// Names that are barred. The leader answers.
+    /// Lists the barred names. Leader only.
     Barred,
-    /// Threats that an analyst classified, as the node that is asked has them.
+    /// Lists the findings that an analyst has classified, from the node's replica.
     Labelled(Box<Query>),
     /// A call of the service `actors` in the format of older releases.
     Actors(Vec<u8>),
-    /// The timeouts of consensus of who asks, by name: those of the other side are wanted.
+    /// Exchanges the names of the Raft timing profiles of caller and callee.
     Profile(String),
-    /// What is not to be reported. The leader answers.
+    /// Lists the exceptions. Leader only.
     Exceptions,
-    /// Who may sign in. The leader answers.
+    /// Lists the users and tokens. Leader only.
     Access,
-    /// What people and programs changed. The leader answers.
+    /// Reads the audit log. Leader only.
     Audit {
-        /// How many entries are known already.
+        /// The number of entries to skip.
         after: u64,
     },
-    /// Threats that the records of a log tell of, as the node that is asked has them.
+    /// Lists the findings that one log contributed to, from the node's replica.
     FoundIn {
-        /// The number of the log, of all nodes' ([`regions::threats::Count::source`]).
+        /// The cluster-wide source id ([`regions::findings::SourceCount::source`]).
         source: u64,
-        /// Where the records begin.
+        /// The offset at which the relevant events start.
         start: u64,
-        /// Which of them.
         query: Box<Query>,
     },
-    /// The regions that those who may sign in are limited to. The leader answers.
+    /// Lists the region scopes of users and tokens. Leader only.
     Reach,
     /// The node's release and feature level. See [`capabilities`].
     Capabilities,
@@ -137,148 +133,131 @@ pub enum ControlRequest {
     Call { service: String, body: Vec<u8> },
 }
 
-/// What a node says.
+/// A response on the control lane.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum ControlResponse {
-    /// How it is.
     Status(Box<NodeStatus>),
-    /// The flags, as of an index of the log.
+    /// The applied index, and the flags as of that index.
     Flags(u64, BTreeMap<String, String>),
-    /// An id that nobody had.
+    /// A newly reserved node id.
     Id(u64),
-    /// What the control log says.
+    /// The control log's reply to a proposal.
     Reply(Reply),
-    /// It is done, or will be soon.
+    /// The request was performed or scheduled.
     Done,
-    /// This is for the leader.
+    /// A redirect to the leader's address, if known.
     Elsewhere {
-        /// Where it is, if known.
         leader: Option<String>,
     },
-    /// It was not done, for this reason.
+    /// The request was rejected for this reason.
     Refused(String),
-    /// Whether it was done is not known.
+    /// The outcome is unknown.
     Unknown(String),
-    /// Threats.
     Threats(Box<Page>),
-    /// A threat as it is now.
+    /// The finding after an update.
     Threat(Box<Record>),
-    /// What became of renewals, by the log up to an index.
+    /// The leader's applied index, and its decision on each renewal.
     Renewed(u64, Vec<(Renewal, lease::Answer)>),
-    /// Regions, workloads and leases.
     Regions(Box<View>),
-    /// What would move.
+    /// The planned moves.
     Moves(Box<Moves>),
-    /// What the layer above says to [`ControlRequest::Models`].
+    /// The opaque response to [`ControlRequest::Models`].
     Models(Vec<u8>),
-    /// Names of nodes and of operators that are barred.
+    /// The barred node names and the barred operator names.
     Barred(Vec<String>, Vec<String>),
-    /// What the layer above says to [`ControlRequest::Actors`].
+    /// The opaque response to [`ControlRequest::Actors`].
     Actors(Vec<u8>),
-    /// The timeouts of consensus here, by name.
+    /// The name of the node's Raft timing profile.
     Profile(String),
-    /// What is not to be reported.
     Exceptions(Vec<Exception>),
-    /// Who may sign in, without passwords.
+    /// The users and tokens, without password hashes.
     Access(Box<Access>),
-    /// Entries of the audit log with their numbers and hashes, after the hash before them.
+    /// The hash that precedes the first entry, and the entries with their numbers and hashes.
     Audit(audit::Link, Vec<(u64, audit::Entry, audit::Link)>),
-    /// The regions that those who may sign in are limited to.
+    /// The region scopes of users and tokens.
     Reach(Box<Reach>),
-    /// The node's release and feature level.
     Capabilities(Capabilities),
     /// The result of a [`ControlRequest::Call`].
     Return(Vec<u8>),
 }
 
-/// What a node supports. Every later release must decode this, so its fields never change.
+/// A node's release and feature level. Every later release must decode this, so its fields never
+/// change.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Capabilities {
-    /// The version of its program; none for releases that do not advertise it.
+    /// The program version, or `None` for releases that do not advertise it.
     pub release: Option<String>,
     /// The feature level that it supports.
     pub level: Level,
 }
 
-/// How it is with a node, as it sees it.
+/// A node's report of its own state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeStatus {
-    /// Its id.
     pub id: u64,
-    /// Its name.
     pub name: String,
-    /// Its region.
     pub region: String,
-    /// Where it listens.
     pub address: String,
-    /// How often its state was opened.
+    /// Increases each time the node opens its state.
     pub incarnation: u64,
-    /// `leader`, `follower`, `candidate`, `learner` or `stopped`.
+    /// `leader`, `follower`, `candidate`, `learner`, `restored` or `stopped`.
     pub role: String,
-    /// The term it knows of.
     pub term: u64,
-    /// Who leads, as far as it knows.
     pub leader: Option<u64>,
-    /// The last index of its log.
     pub last_log: u64,
-    /// The last index it has applied.
     pub applied: u64,
-    /// The last index of its snapshot.
+    /// The last index in the node's snapshot.
     pub snapshot: Option<u64>,
-    /// The first light: it answers, and applies the control log.
+    /// Liveness: the node serves requests and applies the control log.
     pub serving: bool,
-    /// The second light: what it is told now is kept by a majority.
+    /// Readiness: as far as the node knows, a quorum is available to commit writes.
     pub durable: bool,
-    /// Who votes.
     pub voters: BTreeSet<u64>,
-    /// BLAKE3 of the control log at `applied`, in hexadecimal, if it was asked for.
+    /// The hex BLAKE3 hash of the control log at `applied`, if requested.
     pub digest: Option<String>,
-    /// All members, by id.
     pub members: BTreeMap<u64, MemberView>,
-    /// Strangers and members at its door since it started.
+    /// Inbound connection counts since startup.
     pub connections: Connections,
-    /// The threats that it knows.
+    /// The state of finding replication.
     pub threats: ThreatsStatus,
 }
 
-/// A member as the control log has it.
+/// A member as recorded in the control log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MemberView {
-    /// Its name.
     pub name: String,
-    /// Its region.
     pub region: String,
-    /// Where it listens.
     pub address: String,
-    /// Whether it may own workloads.
+    /// Whether the member may own workloads.
     pub admitted: bool,
 }
 
-/// What became of connections to a node.
+/// Counts of a node's inbound connections.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Connections {
-    /// Those that were greeted.
+    /// Connections that completed the handshake.
     pub greeted: u64,
-    /// Those that were turned away, pushed out, found no room, or whose word was not taken.
+    /// Connections that failed the handshake, were evicted, exceeded the limit or were not
+    /// authorized.
     pub refused: u64,
 }
 
-/// Why there is no answer.
+/// The error of a control RPC.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No node could be asked.
+    /// No node could be reached.
     #[error("no node answers: {0}")]
     Unreachable(String),
-    /// Those that answer refuse whoever asks: the reason.
+    /// The reachable nodes rejected the caller for this reason.
     #[error("{0}")]
     Refused(String),
-    /// The link failed.
+    /// The transport failed.
     #[error(transparent)]
     Link(#[from] crate::fabric::Error),
-    /// Bytes that are no message.
+    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// Nobody leads.
+    /// No leader was found in time.
     #[error("no leader within {0:?}: a majority of the voters has to be there")]
     NoLeader(Duration),
 }
@@ -302,10 +281,10 @@ pub(crate) fn decode<T: serde::de::DeserializeOwned>(bytes: &[u8]) -> Result<T, 
     codec::decode(VERSION, bytes)
 }
 
-/// Asks the node at an address.
+/// Sends a request to the node at `address`.
 ///
 /// # Errors
-/// [`Error::Link`], [`Error::Codec`].
+/// Returns [`Error::Link`] or [`Error::Codec`].
 pub fn ask<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -315,7 +294,7 @@ pub fn ask<'a>(
     Box::pin(async move { ask_node(fabric, address, 0, ask, within).await })
 }
 
-/// Asks a node at an address, if it is this one.
+/// Sends a request to `address` if the node there has the id `node`, where 0 accepts any.
 pub(crate) async fn ask_node(
     fabric: &Fabric,
     address: &str,
@@ -357,14 +336,14 @@ pub fn capabilities<'a>(
     })
 }
 
-/// How long one node is waited for at least, while there is time for others: a handshake over the
-/// widest link.
+/// Minimum timeout per node, even if others remain to be tried: one handshake over the slowest
+/// link.
 const ONE: Duration = Duration::from_secs(1);
 
-/// Asks the leader, whom any of these addresses may know.
+/// Sends a request to the leader, following redirects from any of `addresses`.
 ///
 /// # Errors
-/// [`Error::Unreachable`] when none of them answers, [`Error::Refused`], [`Error::NoLeader`].
+/// Returns [`Error::Unreachable`] if no node responds, [`Error::Refused`] or [`Error::NoLeader`].
 pub fn ask_leader<'a>(
     fabric: &'a Fabric,
     addresses: &'a [String],
@@ -390,12 +369,13 @@ pub fn ask_leader<'a>(
                 if left.is_zero() {
                     return Err(over(heard, refused, failed));
                 }
-                // A node that is cut off must not take the time of those that are not.
+                // Split the time, so that an unreachable node cannot use all of it.
                 let share = left.min(ONE.max(left / (to.len() as u32 + 1)));
                 match ask(fabric, &address, asked, share).await {
                     Ok(ControlResponse::Elsewhere { leader }) => {
                         heard = true;
-                        // One hop: who is named may have lost the lead, then all are asked anew.
+                        // Follow only one redirect. If that node is no longer the leader, try all
+                        // addresses again.
                         if let Some(leader) = leader.filter(|l| *l != address) {
                             match ask(fabric, &leader, asked, left).await {
                                 Ok(ControlResponse::Elsewhere { .. }) => {}

@@ -1,8 +1,8 @@
-//! What a member knows of the others and decides with it: who is silent, who has failed by
-//! agreement, who may act for a workload, and, on the leader, what has to move.
+//! The per-node coordinator: failure detection, failure agreement, lease granting and, on the
+//! leader, workload placement.
 //!
-//! Here is no task and no connection; [`crate::member`] performs what is decided. Decisions are
-//! made by the machines of `regions`: this puts them together for one process.
+//! It combines the state machines of the `coordination` crate for one process. It has no tasks or
+//! connections; [`crate::member`] carries out its decisions.
 
 mod beat;
 mod carried;
@@ -29,14 +29,14 @@ use regions::orders::{self, Order};
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// The last beat of another node.
+/// The latest heartbeat from a peer.
 #[derive(Clone, Debug)]
 struct Heard {
     at: Duration,
     beat: Beat,
 }
 
-/// One member's view of the others, and its part in what they decide.
+/// One member's view of its peers, and its share of the cluster's decisions.
 #[derive(Debug)]
 pub struct Coordinator {
     me: u64,
@@ -45,32 +45,32 @@ pub struct Coordinator {
     detector: FailureDetector,
     agreement: Agreement,
     heard: BTreeMap<u64, Heard>,
-    /// When nodes that had been silent were heard again.
+    /// The time at which each previously dead peer recovered.
     returned: BTreeMap<u64, Duration>,
-    /// Beats that were made.
+    /// Number of heartbeats sent.
     beats: u64,
     ready: bool,
     load: Load,
-    /// The epoch of each workload, and when it was first seen.
+    /// Each workload's epoch, and the time at which it was first seen.
     moved: BTreeMap<u32, (u64, Duration)>,
-    /// Nodes that may own something, and since when they are those.
+    /// The admitted nodes, and the time at which that set last changed.
     admitted: (BTreeSet<u64>, Duration),
-    /// The term that this node leads, with what it granted in it.
+    /// The term that this node leads, with its lease grantor.
     grantor: Option<(u64, Grantor)>,
-    /// Nodes that this leader is asked to let go.
+    /// Nodes that this leader is draining for removal.
     leaving: BTreeSet<u64>,
-    /// Since when a majority of the voters hears a majority.
+    /// The time since which a majority of the voters has been healthy.
     sound: Option<Duration>,
-    /// When the balance was last looked at.
+    /// The time of the last balancing round.
     balanced: Duration,
-    /// Workloads that should move and have nowhere to go, with the reason.
+    /// Workloads that should move but fit nowhere, with the reason.
     unplaced: BTreeMap<u32, String>,
-    /// Members that are behind this leader's log.
+    /// Members that lag behind this leader's log.
     progress: progress::Progress,
 }
 
 impl Coordinator {
-    /// Of a node in one of its lives; it has heard of nobody yet.
+    /// Creates the coordinator for one incarnation of node `me`.
     pub fn new(me: u64, incarnation: u64) -> Self {
         Self {
             me,
@@ -94,17 +94,17 @@ impl Coordinator {
         }
     }
 
-    /// Whether the node wants workloads.
+    /// Sets whether the node accepts new workloads.
     pub fn set_ready(&mut self, ready: bool) {
         self.ready = ready;
     }
 
-    /// What it can bear and bears.
+    /// Sets the capacity and load that the node advertises.
     pub fn set_load(&mut self, load: Load) {
         self.load = load.bounded();
     }
 
-    /// Whether a node is about to be let go: it is emptied then.
+    /// Marks a node for draining before its removal, or clears the mark.
     pub fn set_leaving(&mut self, node: u64, leaving: bool) {
         if leaving {
             self.leaving.insert(node)
@@ -113,12 +113,12 @@ impl Coordinator {
         };
     }
 
-    /// Takes note of what is applied, and of who votes in consensus: they have the votes on
-    /// failures, too.
+    /// Updates the coordinator from the applied state. The Raft `voters` also vote on failures.
     pub fn learn(&mut self, now: Duration, log: &ControlLog, voters: &BTreeSet<u64>) {
         let present = log.nodes().present();
         for id in present.keys().filter(|id| **id != self.me) {
-            // The log has no more nodes than can be watched, and those that left are forgotten.
+            // Cannot overflow: the log holds no more nodes than the detector can watch, and
+            // departed ones are dropped below.
             let _ = self.detector.watch(now, *id);
         }
         let gone: Vec<u64> = self.detector.peers().filter(|id| !present.contains_key(id)).collect();
@@ -129,11 +129,12 @@ impl Coordinator {
         }
         let subjects = voters.iter().map(|id| Subject::Node(*id));
         if !subjects.clone().eq(self.agreement.voters().iter().cloned()) {
-            // Consensus has far fewer voters than can report; else the former ones stay.
+            // Raft has far fewer voters than the limit. If it were exceeded, the previous set would
+            // remain.
             let _ = self.agreement.set_voters(subjects.collect());
         }
         let epochs = log.workloads().all().iter().map(|(number, w)| (*number, w.epoch));
-        // Most of the time nothing moved, and looking for each workload is dear.
+        // Fast path: usually nothing has moved, and a lookup per workload is expensive.
         if !epochs.clone().eq(self.moved.iter().map(|(number, (epoch, _))| (*number, *epoch))) {
             self.note_moved(now, epochs);
         }
@@ -143,7 +144,7 @@ impl Coordinator {
         }
     }
 
-    /// Since when workloads are where they are.
+    /// Records the time at which each new epoch is first seen.
     fn note_moved(&mut self, now: Duration, epochs: impl Iterator<Item = (u32, u64)>) {
         let before = std::mem::take(&mut self.moved);
         let since = |(number, epoch): (u32, u64)| {
@@ -153,7 +154,7 @@ impl Coordinator {
         self.moved = epochs.map(since).collect();
     }
 
-    /// Time passes. Says whether somebody is taken for something else now.
+    /// Advances time. Returns whether any peer's liveness changed.
     pub fn tick(&mut self, now: Duration) -> bool {
         let mut changes = Vec::new();
         self.detector.tick(now, &mut changes);
@@ -163,7 +164,7 @@ impl Coordinator {
         !changes.is_empty()
     }
 
-    /// What to tell all others now.
+    /// Builds the next heartbeat for all peers.
     pub fn beat(&mut self, now: Duration, log: &ControlLog) -> Beat {
         self.beats += 1;
         let dead: BTreeSet<u64> = self.detector.dead().collect();
@@ -178,7 +179,8 @@ impl Coordinator {
         beat
     }
 
-    /// Another node's beat arrived. Says whether it takes others for dead than before.
+    /// Handles a peer's heartbeat. Returns whether its failure report, its readiness or its
+    /// liveness changed.
     pub fn hear(&mut self, now: Duration, from: u64, beat: Beat) -> bool {
         let mut changes = Vec::new();
         self.detector.heartbeat(now, from, &mut changes);
@@ -207,14 +209,14 @@ impl Coordinator {
         }
     }
 
-    /// Hands what a node takes for dead to the machine that counts it. It knows who has a vote.
+    /// Passes a node's failure report to the agreement, which ignores non-voters.
     fn report(&mut self, now: Duration, from: u64, beat: &Beat) {
         let (voter, number) = (Subject::Node(from), (beat.incarnation, beat.number));
         let _ = self.agreement.hear(now, Report { voter, number, dead: beat.dead.clone() });
     }
 
-    /// Answers renewals of a node for the term that was confirmed to be led; see
-    /// [`Grantor`] for what has to be done before.
+    /// Decides a node's renewals in a term whose leadership was confirmed. See [`Grantor`] for the
+    /// preconditions.
     pub fn grant(
         &mut self,
         now: Duration,
@@ -238,24 +240,24 @@ impl Coordinator {
         renewals.iter().map(answer).collect()
     }
 
-    /// Owners have stopped; of use only to who leads.
+    /// Records released leases. It has an effect only on the leader.
     pub fn release(&mut self, given_up: &[(u32, u64)], log: &ControlLog) {
         if let Some((_, grantor)) = &mut self.grantor {
             given_up.iter().for_each(|lease| grantor.release(*lease, log.workloads()));
         }
     }
 
-    /// This term is led from now on, if it was not before.
+    /// Starts the grantor for `term` unless it is already running.
     pub fn leads(&mut self, now: Duration, term: u64) {
         self.grantor(now, term);
     }
 
-    /// Nothing that was granted counts any more.
+    /// Discards all grants.
     pub fn forget_grants(&mut self) {
         self.grantor = None;
     }
 
-    /// What was granted in a term; nothing of an earlier one counts.
+    /// Returns the grantor for `term`, discarding that of any other term.
     fn grantor(&mut self, now: Duration, term: u64) -> &mut Grantor {
         if self.grantor.as_ref().is_none_or(|(known, _)| *known != term) {
             self.grantor = None;
@@ -264,8 +266,9 @@ impl Coordinator {
         &mut self.grantor.get_or_insert_with(new).1
     }
 
-    /// Who counts as failed. When all were apart, some meet before the others do: until a majority
-    /// has heard one another for [`QUIET`](limits::QUIET), who is not there yet may just be late.
+    /// Returns the failed subjects. After a full partition some nodes reconnect before others, so
+    /// votes count only once a majority has been healthy for
+    /// [`QUIET_PERIOD`](limits::QUIET_PERIOD).
     fn failed(&self, now: Duration) -> BTreeSet<Subject> {
         let settled = self.sound.is_some_and(|since| now.saturating_sub(since) >= limits::QUIET);
         let mut failed = if settled { self.agreement.failed(now) } else { BTreeSet::new() };

@@ -1,10 +1,10 @@
-//! The links between nodes: mutual TLS, one connection for each [`Lane`] of a pair, requests and
-//! answers in frames.
+//! The cluster transport: framed requests and responses over mutual TLS, with one connection per
+//! peer and [`Lane`].
 //!
-//! The certificate identifies the peer ([`Identity`]). Nothing is decoded before the handshake has
-//! shown a valid certificate of this cluster's authority and of this cluster. A [`Judge`] refuses
-//! further peers: barred names, and those that claim the id of another node. Bytes travel through a
-//! [`Transport`]: no socket is opened here.
+//! The certificate identifies the peer ([`Identity`]). Nothing is decoded until the handshake has
+//! verified a certificate of this cluster from a trusted authority. A [`PeerAuthorizer`] then
+//! rejects barred names and peers that claim another node's id. This module opens no sockets; byte
+//! streams come from a [`Connector`] and a [`Listener`].
 
 pub mod authority;
 mod dial;
@@ -38,7 +38,7 @@ pub use secured::{Known, Secured};
 pub use tls::{Credentials, accepted};
 pub use transport::{BoxStream, Listener, Stream, Transport};
 
-/// Why a request that was already sent got no answer when its connection closed.
+/// The error text for a request that was sent before its connection closed.
 pub(crate) const ENDED: &str = "the connection ended";
 
 #[cfg(test)]

@@ -1,30 +1,29 @@
-//! Messages between nodes as a head by the codec and raw bytes behind it as they are: the head's
-//! length in four bytes, the head, the rest.
+//! Frames messages between nodes: a four-byte header length, the encoded header, and a raw payload.
 
 use serde::{Serialize, de::DeserializeOwned};
 use threat::codec;
 
-/// Bytes before a head: its length.
+/// The size of the length prefix.
 const LENGTH: usize = 4;
 
-/// Bytes of most heads.
+/// The typical header size, for preallocation.
 const HEAD_BYTES: usize = 256;
 
-/// Why bytes are no message.
+/// A failure to decode a frame.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The head.
+    /// The header is invalid.
     #[error(transparent)]
     Codec(#[from] codec::Error),
-    /// The head does not fit, or the bytes behind it are others than it says.
+    /// The frame's size does not match its declared lengths.
     #[error("{0} bytes, of which the head says otherwise")]
     Length(usize),
 }
 
-/// The bytes of a head, with room for what goes behind it.
+/// Encodes a header, reserving `payload_len` bytes for the payload.
 ///
 /// # Errors
-/// When the head is over the codec's limit.
+/// Fails if the header exceeds the codec's size limit.
 pub fn begin(version: u8, head: &impl Serialize, room: usize) -> Result<Vec<u8>, codec::Error> {
     let mut out = Vec::with_capacity(LENGTH + HEAD_BYTES + room);
     out.extend([0; LENGTH]);
@@ -34,20 +33,20 @@ pub fn begin(version: u8, head: &impl Serialize, room: usize) -> Result<Vec<u8>,
     Ok(out)
 }
 
-/// The bytes of a head with `raw` behind it.
+/// Encodes a header followed by `raw`.
 ///
 /// # Errors
-/// As [`begin`].
+/// See [`encode_header`].
 pub fn encode(version: u8, head: &impl Serialize, raw: &[u8]) -> Result<Vec<u8>, codec::Error> {
     let mut out = begin(version, head, raw.len())?;
     out.extend(raw);
     Ok(out)
 }
 
-/// The head of such bytes, and what lies behind it.
+/// Decodes the header and returns it with the payload.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails if the frame is truncated or the header is invalid.
 pub fn decode<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<(T, &[u8]), Error> {
     let wrong = || Error::Length(bytes.len());
     let (length, rest) = bytes.split_first_chunk::<LENGTH>().ok_or_else(wrong)?;

@@ -1,4 +1,10 @@
-//! What several nodes do together: they reach one another, and agree on the control log.
+//! Runs a Watchfire cluster: the mutual-TLS [`transport`], Raft [`consensus`] on the control log,
+//! gossip [`replication`] of findings, and the [`coordinator`] for failure detection, leases and
+//! workload placement.
+//!
+//! This crate provides the I/O, tasks and storage. The decisions come from the state machines of
+//! the `coordination` crate, and the caller supplies the sockets. Start with [`member`], which
+//! assembles the parts into one node, and [`control`], the RPC interface for operators and peers.
 
 pub mod consensus;
 pub mod control;
@@ -14,7 +20,7 @@ pub mod tcp;
 pub mod testing;
 pub mod topology;
 
-/// A future whose code is in the crate that makes it. That of an `async fn` is compiled anew in
-/// each crate that awaits it, with all that it awaits itself: what others call and what is large,
-/// as consensus is, returns one of these.
+/// A boxed future, compiled once in the crate that creates it. The future of an `async fn`, with
+/// everything that it awaits, is recompiled in each crate that awaits it, so large public
+/// operations such as consensus return this instead.
 pub type BoxFuture<'a, T> = std::pin::Pin<Box<dyn Future<Output = T> + Send + 'a>>;

@@ -1,5 +1,5 @@
-//! One node's part in a cluster: it answers the others, takes part in consensus, and takes new
-//! nodes in while it leads.
+//! One node's cluster membership. A [`Member`] serves its peers, takes part in Raft, replicates
+//! findings and, as leader, admits new nodes.
 
 mod answers;
 mod arriving;
@@ -39,86 +39,83 @@ use tokio::time::{Instant, sleep};
 pub use services::Service;
 pub use view::View;
 
-/// Time for a command to be agreed on, across the widest links and one election.
+/// The timeout for committing a command. It allows for the slowest links and one election.
 pub const AGREE_TIME: Duration = Duration::from_secs(4);
 
-/// Pause before something is tried again that needs a leader.
+/// Delay before retrying an operation that needs a leader.
 const RETRY: Duration = Duration::from_millis(100);
 
-/// Pause between two lines about why a node is not taken in.
+/// Minimum time between log messages about a failing join.
 const TOLD_EVERY: Duration = Duration::from_secs(30);
 
-/// Time to let go at the end; without its last checkpoint a node applies more when it starts.
+/// The time that shutdown waits for running operations. Without its final checkpoint, a node
+/// replays more of the log at startup.
 const LET_GO: Duration = Duration::from_secs(5);
 
-/// Who a node is.
+/// The identity of a node.
 #[derive(Clone, Debug)]
 pub struct Me {
-    /// Its id; 1 for who founds the cluster.
+    /// The node id, which is 1 for the node that bootstraps the cluster.
     pub id: u64,
-    /// Its name.
     pub name: String,
-    /// Its region.
     pub region: String,
-    /// Where others reach it.
+    /// The address at which peers reach the node.
     pub address: String,
-    /// How often its state was opened, this time too.
+    /// The number of times that the node has opened its state, including this one.
     pub incarnation: u64,
-    /// Whether it is to vote.
+    /// Whether the node should become a voter.
     pub votes: bool,
 }
 
-/// What it needs.
+/// The dependencies of a [`Member`].
 pub struct Parts {
-    /// Asks others.
     pub fabric: Arc<Fabric>,
-    /// Takes connections.
     pub listener: Box<dyn Listener>,
-    /// What consensus must not forget.
+    /// The Raft storage.
     pub storage: Storage,
-    /// The threats that it knows.
+    /// The storage of replicated findings.
     pub threats: replication::Storage,
-    /// What time it is.
+    /// The wall clock.
     pub wall: Wall,
-    /// Timeouts of consensus.
+    /// The Raft timeouts.
     pub profile: Profile,
-    /// Nodes that know the cluster; none for who founds it.
+    /// Addresses of existing members. Empty for the node that bootstraps the cluster.
     pub seeds: Vec<String>,
-    /// Answers what is asked on the data lane.
+    /// Serves the data lane.
     pub data: Arc<dyn Answer>,
     /// Handles the bulk lane.
     pub bulk: Arc<dyn Answer>,
     /// The services that can be called on the control lane.
     pub services: Arc<Registry>,
-    /// Drawn at random.
+    /// A random value, fresh for each start.
     pub nonce: u64,
-    /// Leases and silence are measured by it.
+    /// The clock for leases and failure detection.
     pub clock: Arc<dyn Clock>,
 }
 
-/// Why a node could not take part.
+/// A failure to join or start.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Consensus did not come about.
+    /// Raft failed.
     #[error(transparent)]
     Consensus(#[from] consensus::Error),
-    /// The cluster could not be asked.
+    /// A control RPC failed.
     #[error(transparent)]
     Control(#[from] control::Error),
-    /// The cluster could not agree on it; it may be asked again.
+    /// The outcome is unknown, and the request may be retried.
     #[error("the cluster has not decided: {0}")]
     Undecided(String),
-    /// The cluster does not want it.
+    /// The cluster rejected the node.
     #[error("the cluster refuses: {0}")]
     Refused(String),
 }
 
-/// One node's part. It answers; what it does by itself are its [`services`](Self::services). It
-/// ends with [`Self::shutdown`].
+/// A running cluster member. It serves requests by itself, while its background work runs in its
+/// [`services`](Self::services). Stop it with [`Self::shutdown`].
 pub struct Member {
     inner: Arc<Inner>,
     gate: Arc<Gate>,
-    /// Dropped, it has the services let go of what they hold.
+    /// Dropping this makes the services release their references.
     open: watch::Sender<()>,
 }
 
@@ -130,13 +127,13 @@ pub(crate) struct Inner {
     asking: Asking,
     replication: Arc<Replication>,
     links: Arc<Links>,
-    /// Nodes that know the cluster.
+    /// Addresses of existing members.
     seeds: Vec<String>,
     founds: bool,
-    /// Draws whom threats are compared with.
+    /// Seeds the choice of anti-entropy peers.
     nonce: u64,
     profile: Profile,
-    /// Members change one at a time.
+    /// Serializes membership changes.
     changing: Mutex<()>,
     /// Conditional triage is applied one change at a time.
     triaging: Mutex<()>,
@@ -152,10 +149,11 @@ pub(crate) struct Inner {
     services: Arc<Registry>,
 }
 
-/// Asks the cluster for an id of the node that will listen at `address`.
+/// Reserves an id for a new node that will listen at `address`.
 ///
 /// # Errors
-/// [`Error::Control`] when nobody answers or leads, [`Error::Refused`].
+/// Returns [`Error::Control`] if no leader is reachable, [`Error::Undecided`] or
+/// [`Error::Refused`].
 pub fn ask_for_id<'a>(
     fabric: &'a Fabric,
     seeds: &'a [String],
@@ -174,12 +172,11 @@ pub fn ask_for_id<'a>(
 }
 
 impl Member {
-    /// Starts with what the storage holds, and answers. A node without seeds and with an empty
-    /// storage founds a cluster when `founds` says so. It takes part once its
-    /// [`services`](Self::services) run.
+    /// Starts from storage and begins serving requests. With `bootstrap`, a node with empty storage
+    /// creates a new cluster. The node participates once its [`services`](Self::services) run.
     ///
     /// # Errors
-    /// [`Error::Consensus`].
+    /// Returns [`Error::Consensus`] if Raft fails to start.
     pub fn start(me: Me, parts: Parts, founds: bool) -> BoxFuture<'static, Result<Self, Error>> {
         Box::pin(async move {
             let Parts { fabric, listener, storage, threats, wall, profile, seeds, nonce, .. } =
@@ -217,27 +214,26 @@ impl Member {
             if founds {
                 let first = BTreeMap::from([(inner.me.id, inner.me.address.clone())]);
                 inner.consensus.found(first).await?;
-                // Before anybody else can ask for an id, and get this one.
+                // Register before serving, or another node could reserve this id.
                 arriving::arrive(&inner).await;
             }
             let gate = Arc::new(Gate::open(&inner.fabric, listener, inner.clone()));
-            // The only place that sets it.
+            // Cannot fail: this is the only call.
             let _ = inner.gate.set(Arc::downgrade(&gate));
             Ok(Self { inner, gate, open: watch::Sender::new(()) })
         })
     }
 
-    /// Who it is.
     pub fn me(&self) -> &Me {
         &self.inner.me
     }
 
-    /// How it is, with the digest of its control log.
+    /// Returns the node's status, including the control log's digest.
     pub fn status(&self) -> NodeStatus {
         self.inner.status(true)
     }
 
-    /// Waits until the node is a member, admitted, that takes part in full.
+    /// Waits until the node is admitted and participates fully.
     pub fn admitted(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             self.inner.consensus.participates().await;
@@ -254,10 +250,10 @@ impl Member {
         })
     }
 
-    /// Proposes a command, wherever the leader is, and gives its reply.
+    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply.
     ///
     /// # Errors
-    /// [`consensus::Error`]. After a timeout it may have been done.
+    /// Returns a [`consensus::Error`]. After a timeout the outcome is unknown.
     pub fn propose(&self, command: Command) -> BoxFuture<'_, Result<Reply, consensus::Error>> {
         Box::pin(async move { self.inner.command(command).await })
     }
@@ -267,38 +263,38 @@ impl Member {
         self.inner.supports(feature)
     }
 
-    /// The threats that it shares with others.
+    /// Returns the node's replica of the findings.
     pub fn replication(&self) -> &Arc<Replication> {
         &self.inner.replication
     }
 
-    /// Reads what is applied here; see [`Consensus::read`].
+    /// Reads the locally applied state; see [`Consensus::read`].
     pub fn read<R>(&self, look: impl FnOnce(&regions::control_log::ControlLog) -> R) -> (u64, R) {
         self.inner.consensus.read(look)
     }
 
-    /// A view of what is applied here, which does not keep the node from ending.
+    /// Returns a weak handle that does not block shutdown.
     pub fn view(&self) -> View {
         View(Arc::downgrade(&self.inner))
     }
 
-    /// Shows and believes other certificates from now on; see [`Fabric::rotate`].
+    /// Uses new credentials for future connections; see [`Transport::rotate`].
     pub fn rotate(&self, credentials: Credentials) {
         self.inner.fabric.rotate(credentials);
     }
 
-    /// Ends its part: no more answers, then what is applied is stored.
+    /// Stops serving requests, then checkpoints the applied state.
     ///
     /// # Errors
-    /// [`consensus::Error::Stopped`] when the last checkpoint could not be stored,
-    /// [`consensus::Error::Held`] when something that is under way does not let go.
+    /// Returns [`consensus::Error::Stopped`] if the final checkpoint fails, or
+    /// [`consensus::Error::FilesInUse`] if an operation does not finish in time.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), consensus::Error>> {
         Box::pin(async move {
             let Self { mut inner, gate, open } = self;
             drop((open, gate));
-            // When it failed, what ends the process was called already.
+            // On failure, the fatal handler has already been called.
             let _ = inner.replication.close().await;
-            // The gate's tasks end as soon as they may; they hold what is to be closed.
+            // Wait for the server's aborted tasks to drop their references.
             let until = Instant::now() + LET_GO;
             loop {
                 match Arc::try_unwrap(inner) {
@@ -322,7 +318,7 @@ impl std::fmt::Debug for Member {
 }
 
 impl Inner {
-    /// Whether what is agreed on now would be kept by a majority, as far as this node knows.
+    /// Returns whether a quorum is available to commit writes, as far as this node knows.
     fn durable(&self, status: &consensus::Status) -> bool {
         match status.role {
             consensus::Role::Leader => {
@@ -346,7 +342,7 @@ impl Inner {
                 (*id, view)
             };
             let members: BTreeMap<_, _> = log.nodes().present().iter().map(view).collect();
-            // A log within its limits always has a digest.
+            // Cannot fail for a log within its limits.
             let digest = digest.then(|| log.digest().unwrap_or_default());
             (members, digest.map(|d| d.iter().map(|b| format!("{b:02x}")).collect()))
         });

@@ -1,9 +1,9 @@
-//! The threats that all nodes share: each keeps all records in memory and in a file of its own,
-//! tells others what changed, and finds what got lost by comparing.
+//! Replication of findings. Each node holds all records in memory and on disk, pushes its changes
+//! to the peers, and repairs losses by anti-entropy.
 //!
-//! Nothing here is agreed on. Records join ([`regions::threats`]), so a node that is cut off goes
-//! on folding, and what it knows reaches the others when the link heals. Closed records are kept
-//! for a retention, and go once all nodes have them ([`regions::threats::collection`]).
+//! Writes need no consensus. Records are CRDTs ([`regions::findings`]), so a partitioned node keeps
+//! accepting writes, and they spread when the link heals. Closed records are removed after a
+//! retention period, once all nodes have them ([`regions::findings::gc`]).
 
 mod answers;
 mod collection;
@@ -45,22 +45,22 @@ use tokio::sync::Semaphore;
 use tokio::time::Instant;
 use writer::{Commits, Writer};
 
-/// The file's name in a node's folder.
+/// The database's file name in the data directory.
 pub const FILE: &str = "threats.redb";
 
-/// What time it is, for stamps of what people say.
+/// The wall clock used for triage stamps.
 pub type Wall = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
-/// The other members that are there, and what is agreed on about closed threats.
+/// A callback that returns the current members and garbage collection floor.
 pub type Peers = Box<dyn Fn() -> Around + Send + Sync>;
 
-/// Hears of each closed threat that is removed here for good, with the last word on it.
+/// A callback that receives each collected finding with its last triage stamp.
 pub type Watch = Arc<dyn Fn(ThreatId, Stamp) + Send + Sync>;
 
-/// Why replication could not do it.
+/// The error of a replication operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// What is stored is not what was written.
+    /// The database is corrupt.
     #[error(
         "{path} is corrupt ({what}), and this node does not start with it. Move it away and start \
          the node again: it takes the threats from the other nodes. What this node alone knew is \
@@ -68,53 +68,50 @@ pub enum Error {
         path = .path.display()
     )]
     Corrupt {
-        /// The file.
         path: PathBuf,
-        /// What is wrong with it.
         what: String,
     },
-    /// The file.
+    /// The database failed.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// The disk failed, or the node is about to end. What was asked may have been stored.
+    /// The disk failed or the node is shutting down. The write may have been stored.
     #[error("the threats of this node are closed")]
     Stopped,
-    /// Some records were not taken; the others were, and are on the disk.
+    /// Some records were not accepted. The others are durable.
     #[error("{no_room} threats found no room, {refused} were refused{}", reason(.first))]
     NotTaken {
-        /// Those that found no room.
+        /// Number of records dropped because the replica is full.
         no_room: u64,
-        /// Those that are none.
+        /// Number of invalid records.
         refused: u64,
-        /// What is wrong with the first of these.
+        /// The error of the first invalid record.
         first: Option<threats::Error>,
     },
-    /// Too few other nodes have it on their disks. This one has.
+    /// The records are durable locally, but on too few peers.
     #[error("{} of {need} nodes have it on disk within {within:?}", .durable.len())]
     NotEnough {
-        /// Those that have.
+        /// The peers that stored them.
         durable: Vec<u64>,
-        /// How many were to.
         need: usize,
-        /// How long they had.
         within: Duration,
     },
-    /// What a person said cannot be written.
+    /// The triage update was rejected.
     #[error(transparent)]
     Record(#[from] threats::Error),
-    /// The link failed.
+    /// The transport failed.
     #[error(transparent)]
     Link(#[from] fabric::Error),
-    /// Bytes that are no message.
+    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// A node refuses.
+    /// The peer rejected the request.
     #[error("it refuses: {0}")]
     Refused(String),
-    /// Two nodes are about to move to another floor, one after the other; they ask again soon.
+    /// The peer has another garbage collection floor. This is transient while both nodes apply a
+    /// new one.
     #[error("its floor for closed threats is another one: one of both has not read of it yet")]
     OtherFloor,
-    /// A node answers something else than it was asked, or could not take all of it.
+    /// The peer sent an unexpected response, or did not accept all records.
     #[error("it answers something else")]
     Answer,
 }
@@ -123,12 +120,12 @@ fn reason(first: &Option<threats::Error>) -> String {
     first.as_ref().map_or_else(String::new, |e| format!(": {e}"))
 }
 
-/// A node's file, open, and what was in it.
+/// An open findings database and its loaded contents.
 pub struct Storage {
     disk: ThreatDisk,
     state: ThreatState,
     last: Stamp,
-    /// How long a write of a simulated disk takes; a real one has a thread.
+    /// The write latency of a simulated disk, or `None` for a real disk with a writer thread.
     simulated: Option<Slowest>,
     fatal: Fatal,
     retention: Duration,
@@ -137,11 +134,11 @@ pub struct Storage {
 }
 
 impl Storage {
-    /// Opens the file in `folder`, or creates it, and reads all of it. `cluster` is the cluster's
-    /// name, `fatal` is called when the disk fails later.
+    /// Opens or creates the database in `dir` and loads it. `cluster` is the cluster name, and
+    /// `fatal` is called if the disk fails later.
     ///
     /// # Errors
-    /// [`Error::Corrupt`], [`Error::Store`].
+    /// Returns [`Error::Corrupt`] or [`Error::Store`].
     pub fn open(folder: &Path, cluster: &str, fatal: Fatal) -> Result<Self, Error> {
         let path = folder.join(FILE);
         let read = || Self::load(ThreatDisk::open(&path)?, cluster, None, fatal);
@@ -151,10 +148,10 @@ impl Storage {
         })
     }
 
-    /// Opens or creates it on a simulated disk, of which each write takes up to `slowest`.
+    /// Opens or creates the database on a simulated disk whose writes take up to `latency`.
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// See [`Self::open`].
     pub fn with_backend(
         backend: impl StorageBackend,
         slowest: impl Into<Slowest>,
@@ -177,21 +174,21 @@ impl Storage {
         Ok(Self { disk, state, last, simulated, fatal, retention, compare_every, watch })
     }
 
-    /// Keeps closed threats for so long. That of the node that leads counts.
+    /// Sets the retention of closed findings. The leader's value applies to the cluster.
     #[must_use]
     pub fn retaining(mut self, retention: Duration) -> Self {
         self.retention = retention;
         self
     }
 
-    /// Compares with another node once in a time drawn between these.
+    /// Sets the range of the random interval between anti-entropy syncs.
     #[must_use]
     pub const fn comparing_every(mut self, least: Duration, greatest: Duration) -> Self {
         self.compare_every = (least, greatest);
         self
     }
 
-    /// Has somebody look on while closed threats are removed for good.
+    /// Attaches an observer of collected findings.
     #[must_use]
     pub fn watched_by(mut self, watch: Watch) -> Self {
         self.watch = Some(watch);
@@ -199,11 +196,11 @@ impl Storage {
     }
 }
 
-/// Hears of threats that changed, from whichever node, once they are on the disk. It is called
-/// while nothing else is stored, so it must be quick.
+/// A callback that receives changed findings from any node once they are durable. It blocks the
+/// writer, so it must be quick.
 pub type Changed = Box<dyn Fn(Vec<Record>) + Send + Sync>;
 
-/// What a node knows, and its clock.
+/// The replica and its clock.
 struct Held {
     state: ThreatState,
     clock: HybridClock,
@@ -219,7 +216,7 @@ struct Counters {
     other_floor: AtomicU64,
 }
 
-/// The threats of one node, as it shares them with others.
+/// One node's replica of the findings, with its persistence and gossip.
 pub struct Replication {
     name: String,
     replica: Replica,
@@ -229,7 +226,7 @@ pub struct Replication {
     writer: Writer,
     links: Mutex<Links>,
     times: Mutex<PeerTime>,
-    /// Steady time counts from here.
+    /// The origin of the monotonic clock.
     started: Instant,
     repairs: Semaphore,
     retention: Duration,
@@ -241,7 +238,7 @@ pub struct Replication {
 }
 
 impl Replication {
-    /// The threats of the node of this name, in this life of it.
+    /// Creates the replication for one incarnation of the node `name`.
     pub fn new(
         name: String,
         replica: Replica,
@@ -282,18 +279,18 @@ impl Replication {
         })
     }
 
-    /// Says who the other members are. Until then nothing of others is taken.
+    /// Sets the source of cluster membership. Until then, all peers are rejected.
     pub fn know(&self, peers: Peers) {
-        // Who is first is right: members are told of by one place.
+        // There is only one caller, so a second value is ignored.
         let _ = self.peers.set(peers);
     }
 
-    /// Has somebody told of each change from now on; one can be.
+    /// Sets the change listener. Only the first call has an effect.
     pub fn follow(&self, changed: Changed) {
         let _ = self.told.set(changed);
     }
 
-    /// Tells others and compares with them until the file is closed. It may be run again.
+    /// Runs pushes and anti-entropy until the storage is closed. It may be restarted.
     pub fn run(self: Arc<Self>, seed: u64) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             gossip::run(self, seed).await;
@@ -304,17 +301,18 @@ impl Replication {
         self.replica.node
     }
 
-    /// Time since the start, which never jumps.
+    /// Returns the monotonic time since startup.
     fn steady(&self) -> Duration {
         self.started.elapsed()
     }
 
-    /// The time to reckon with: the wall clock's, as far as others agree with it.
+    /// Returns the wall time, bounded by the clocks of the peers.
     pub(crate) fn time(&self) -> Timestamp {
         lock(&self.times).bound((self.wall)(), self.steady())
     }
 
-    /// By how many seconds the wall clock is ahead of most nodes' clocks; negative behind them.
+    /// Returns the seconds by which the wall clock is ahead of the cluster median; negative if
+    /// behind.
     pub fn clock_ahead(&self) -> f64 {
         let wall = (self.wall)();
         wall.since(lock(&self.times).median(wall, self.steady()))
@@ -330,19 +328,18 @@ impl Replication {
         self.around().peers
     }
 
-    /// What is known of a threat.
+    /// Returns a finding's record.
     pub fn get(&self, id: ThreatId) -> Option<Record> {
-        // What is given may be told to others.
+        // Apply any new floor first, because the caller may send the record to peers.
         self.settle(&self.around());
         lock(&self.held).state.get(id).cloned()
     }
 
-    /// What is counted of a threat, by log.
+    /// Returns a finding's counters per log.
     pub fn counts(&self, id: ThreatId) -> Vec<Count> {
         lock(&self.held).state.get(id).map_or_else(Vec::new, |record| record.counts().to_vec())
     }
 
-    /// How it is.
     pub fn status(&self) -> ThreatsStatus {
         let now = self.steady();
         let seen = |(id, link): (&u64, &Link)| (*id, peers::status(link, now));
@@ -370,10 +367,10 @@ impl Replication {
         }
     }
 
-    /// Stores what is not stored yet and closes the file. Whatever is asked later is refused.
+    /// Flushes pending changes and closes the database. Later writes fail.
     ///
     /// # Errors
-    /// [`Error::Stopped`] when the disk has failed.
+    /// Returns [`Error::Stopped`] if the disk has failed.
     pub fn close(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.writer.close().await })
     }

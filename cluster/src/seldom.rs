@@ -1,15 +1,15 @@
-//! What goes on and on, told once in a while.
+//! A rate limiter for repeated log messages.
 
 use std::sync::Mutex;
 use std::time::Duration;
 use threat::lock;
 use tokio::time::Instant;
 
-/// Decides when there is a line about something that may happen many times a second.
+/// A throttle for logging an event that may occur many times per second.
 #[derive(Debug)]
 pub(crate) struct Seldom {
     every: Duration,
-    /// When the last line was, and what has happened since without one.
+    /// The time of the last message, and the number of events suppressed since.
     told: Mutex<(Option<Instant>, u64)>,
 }
 
@@ -18,7 +18,8 @@ impl Seldom {
         Self { every, told: Mutex::new((None, 0)) }
     }
 
-    /// Notes that it happened. When it is time for a line: how often it did without one before.
+    /// Records an event. If a message is due, returns the number of events suppressed since the
+    /// last one.
     pub(crate) fn due(&self) -> Option<u64> {
         let mut told = lock(&self.told);
         let (last, since) = *told;

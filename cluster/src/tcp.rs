@@ -1,4 +1,4 @@
-//! Sockets for the links between nodes.
+//! TCP sockets for the transport between nodes.
 
 use crate::BoxFuture;
 use crate::fabric::{BoxStream, Listener, Transport};
@@ -9,17 +9,17 @@ use std::net::SocketAddr;
 use std::time::Duration;
 use tokio::net::{TcpListener, TcpStream};
 
-/// Pause after a connection could not be taken, as when there are no file descriptors.
+/// The backoff after a failed accept, for example when file descriptors run out.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Connections by TCP.
+/// Opens TCP connections to peers.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Tcp;
 
 fn boxed(stream: TcpStream) -> io::Result<BoxStream> {
-    // Frames are flushed when they are whole: waiting for more would delay heartbeats.
+    // Frames are flushed whole, and Nagle's algorithm would delay heartbeats.
     stream.set_nodelay(true)?;
-    // Who vanished without a word does not keep a place for ever.
+    // Keepalive frees the slot of a peer that vanished.
     set_socket_keepalive(&stream, true)?;
     Ok(Box::new(stream))
 }
@@ -30,7 +30,7 @@ impl Transport for Tcp {
     }
 }
 
-/// A socket that takes connections.
+/// Accepts TCP connections from peers.
 #[derive(Debug)]
 pub struct Door(TcpListener);
 
@@ -38,21 +38,21 @@ impl Door {
     /// Binds `host:port`.
     ///
     /// # Errors
-    /// As the host gives them.
+    /// Returns the operating system's error.
     pub async fn bind(address: &str) -> io::Result<Self> {
         Ok(Self(TcpListener::bind(address).await?))
     }
 
-    /// Where it is bound.
+    /// Returns the bound address.
     ///
     /// # Errors
-    /// As the host gives them.
+    /// Returns the operating system's error.
     pub fn address(&self) -> io::Result<SocketAddr> {
         self.0.local_addr()
     }
 
-    /// Ends each connection at once, as long as nobody answers here: who knocks goes on to the next
-    /// node then, and does not wait in vain.
+    /// Closes every connection immediately. Used before the node can serve requests, so that
+    /// clients try the next node instead of waiting.
     pub async fn turn_away(&self) -> Infallible {
         loop {
             if self.0.accept().await.is_err() {

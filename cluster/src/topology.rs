@@ -7,76 +7,71 @@ use regions::spread::SHARDS;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Where the entities of a shard are judged.
+/// The owner of a shard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owner {
-    /// The workload that the shard is part of.
+    /// The workload that contains the shard.
     pub workload: u32,
-    /// The node that owns it.
     pub node: u64,
-    /// Where that listens.
     pub address: String,
 }
 
-/// Another node.
+/// Another node of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// Its id.
     pub node: u64,
-    /// Its region.
     pub region: String,
-    /// Where it listens.
     pub address: String,
 }
 
-/// The cluster as this node knows it now.
+/// This node's current view of membership and ownership.
 pub trait ClusterView: Send + Sync {
-    /// This node's id.
+    /// Returns this node's ID.
     fn me(&self) -> u64;
 
-    /// This node's region.
+    /// Returns this node's region.
     fn region(&self) -> String;
 
-    /// Number of shards that entities are spread over.
+    /// Returns the number of shards that entities are partitioned into.
     fn shards(&self) -> usize;
 
-    /// Who owns a shard, if anybody does.
+    /// Returns the owner of a shard, if it has one.
     fn owner(&self, shard: usize) -> Option<Owner>;
 
-    /// Who owns each shard. While they are asked for, a workload may get another owner: all of its
-    /// shards have the same one here, since whoever judges a part of its events speaks for all.
+    /// Returns the owner of every shard. All shards of a workload get the same owner, even if it
+    /// moves during the call, because a ledger entry covers the whole workload.
     fn owners(&self) -> Vec<Option<Owner>> {
         let mut workloads: BTreeMap<u32, Owner> = BTreeMap::new();
         let mut same = |owner: Owner| workloads.entry(owner.workload).or_insert(owner).clone();
         (0..self.shards()).map(|shard| self.owner(shard).map(&mut same)).collect()
     }
 
-    /// Whether this node may act for a workload at this moment.
+    /// Returns whether this node currently holds the lease for a workload.
     fn acts(&self, workload: u32) -> bool;
 
-    /// All workloads that this node may act for at this moment, with the epoch.
+    /// Returns the epoch of every workload for which this node currently holds the lease.
     fn acting(&self) -> BTreeMap<u32, u64>;
 
-    /// The home and the failover region of a workload.
+    /// Returns the home and failover regions of a workload.
     fn regions_of(&self, workload: u32) -> Option<(String, String)>;
 
-    /// Tells operators: what other nodes have of all workloads that this one owns is so old now;
-    /// `None` when one of them is nowhere else.
+    /// Reports the age of the oldest replicated checkpoint among the owned workloads, or `None` if
+    /// one of them has no replica.
     fn sent(&self, _age: Option<Duration>) {}
 
-    /// Tells operators: a whole checkpoint of another node's workload has come.
+    /// Reports that a complete checkpoint has arrived from another node.
     fn held(&self) {}
 
-    /// The other nodes of the cluster that are members for good.
+    /// Returns the other permanent members of the cluster.
     fn peers(&self) -> Vec<Peer>;
 }
 
-/// The cluster as a member's data path sees it.
+/// Returns the member's view of the cluster, for the data path.
 pub fn cluster_view(member: &Member) -> impl ClusterView + use<> {
     Applied { me: member.me().clone(), view: member.view(), ownership: member.ownership() }
 }
 
-/// What a member has applied, as the data path needs it.
+/// A cluster view backed by the member's applied control log and leases.
 struct Applied {
     me: Me,
     view: View,
@@ -145,7 +140,7 @@ mod tests {
     use super::*;
     use std::sync::atomic::{AtomicU64, Ordering};
 
-    /// Two workloads of four shards, whose owners change each time that somebody asks.
+    /// Two workloads of four shards each, whose owner changes on every lookup.
     #[derive(Default)]
     struct Moving(AtomicU64);
 

@@ -1,13 +1,15 @@
-//! Messages without entries, which tell a follower what is committed and that its leader is there.
+//! Pipelining of heartbeats: the empty appends that carry the commit index and the leader's
+//! liveness.
 //!
-//! openraft 0.9 has one message to a follower on its way at a time, and tells each commit in a
-//! message of its own. The next entry would wait for the answer to that: two round trips for each
-//! of two commands that follow each other. So such a message travels by itself, and its answer is
-//! given at once when it is known: it asks whether the follower's log has an entry which, under
-//! this very vote, the follower has said to have. Raft never takes that back.
+//! openraft 0.9 allows one message in flight per follower and announces each commit separately. The
+//! next entry would wait for that response, so consecutive commands would take two round trips
+//! each. Instead, a heartbeat is sent in the background and answered locally if the result is
+//! already known, because the follower has acknowledged the previous entry under the same vote.
+//! Raft never retracts such an acknowledgment.
 //!
-//! The answer also says that the follower is alive. openraft 0.9 uses that only to show the time
-//! since the last contact with a majority, which may be up to [`TRUST_BEATS`] heartbeats too short.
+//! A response also implies that the follower is alive. openraft 0.9 uses that only to report the
+//! time since the last quorum contact, which may therefore be up to [`TRUST_BEATS`] heartbeats too
+//! short.
 
 use super::limits::BEATS_FLYING;
 use super::types::{NodeId, Types};
@@ -18,23 +20,23 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::Instant;
 
-/// Heartbeats for which an answer is taken as a sign that the follower is still there: one is the
-/// time between two messages to a follower to which nothing else is said.
+/// Number of heartbeat intervals for which a response counts as proof of liveness. An idle follower
+/// gets one message per interval.
 pub(super) const TRUST_BEATS: u32 = 2;
 
-/// What a follower has said, and the messages to it that travel by themselves.
+/// One follower's acknowledged position and its in-flight heartbeats.
 pub(super) struct Beats {
-    /// The vote under which it has said so.
+    /// The vote under which `matching` was acknowledged.
     vote: Option<Vote<NodeId>>,
-    /// The last entry that it has said to have.
+    /// The last entry that the follower acknowledged.
     matching: Option<LogId<NodeId>>,
     heard: Heard,
     trust: Duration,
     flying: JoinSet<()>,
 }
 
-/// When what was last answered well was asked; nothing after another answer, until one that was
-/// waited for is good.
+/// The send time of the last successful request. After a failure it is not trusted until a
+/// synchronous request succeeds.
 #[derive(Clone, Default)]
 struct Heard(Arc<Mutex<State>>);
 
@@ -46,7 +48,7 @@ struct State {
 
 impl Heard {
     fn state(&self) -> MutexGuard<'_, State> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -66,7 +68,7 @@ impl Beats {
         Self { vote, matching, heard, trust: heartbeat * TRUST_BEATS, flying: JoinSet::new() }
     }
 
-    /// Whether the answer to a message that is sent now is known.
+    /// Returns whether the response to `rpc` is known in advance.
     pub(super) fn knows(&mut self, rpc: &AppendEntriesRequest<Types>, now: Instant) -> bool {
         while self.flying.try_join_next().is_some() {}
         let State { asked, refused } = *self.heard.state();
@@ -78,13 +80,13 @@ impl Beats {
             && self.flying.len() < BEATS_FLYING
     }
 
-    /// Lets a message travel by itself; `sent` says whether it was answered well.
+    /// Sends a heartbeat in the background. `sent` resolves to whether it succeeded.
     pub(super) fn fly(&mut self, now: Instant, sent: impl Future<Output = bool> + Send + 'static) {
         let heard = self.heard.clone();
         self.flying.spawn(async move { heard.note(now, sent.await) });
     }
 
-    /// Takes note of the answer to a message with `last` as its last entry that was waited for.
+    /// Records the response to a synchronous append whose last entry is `last`.
     pub(super) fn answered(
         &mut self,
         vote: Vote<NodeId>,

@@ -1,51 +1,47 @@
-//! Why consensus could not do it.
+//! Consensus errors.
 
 use super::types::NodeId;
 
-/// Why consensus could not do it.
+/// The error of a consensus operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Another node leads, or none does at the moment. Ask that one, with the same request.
+    /// This node is not the leader. Retry the same request on the leader.
     #[error("this node does not lead, {}", leader_text(*.leader))]
     NotLeader {
-        /// Who leads, if known.
         leader: Option<NodeId>,
-        /// Where it listens.
+        /// The leader's address, if known.
         address: Option<String>,
     },
-    /// No answer in time. **It may have been done**: repeat it with the same client and sequence.
+    /// The request timed out and **may have been applied**. Retry with the same client and sequence
+    /// number.
     #[error("no agreement in time; repeat the same request")]
     Timeout,
-    /// This node is about to end. It may have been done, as with [`Self::Timeout`].
+    /// The node is shutting down. As with [`Self::Timeout`], the outcome is unknown.
     #[error("consensus on this node has stopped")]
     Stopped,
-    /// Something that is under way at the end holds the files. Nothing is lost: the next start
-    /// applies what the last checkpoint lacks.
+    /// A running operation still held the files at shutdown. No data is lost: the next start
+    /// replays the log from the last checkpoint.
     #[error("the files are still in use: the last checkpoint was not stored")]
     Held,
-    /// The leader does not hear from a majority.
+    /// The leader cannot reach a quorum.
     #[error("the leader has no contact with a majority")]
     NoMajority,
-    /// The request is over its limit; it was not proposed.
+    /// The request exceeds the size limit and was not proposed.
     #[error("a request of {found} bytes is over the limit of {limit}")]
     TooLarge {
-        /// Its bytes.
         found: usize,
-        /// The limit.
         limit: usize,
     },
-    /// The change of members cannot be made now.
+    /// The membership change is not currently possible.
     #[error("the members cannot be changed: {0}")]
     Members(String),
-    /// The profile does not make sense.
+    /// The timeouts are invalid.
     #[error("the timeouts: {0}")]
     Profile(String),
-    /// The files are another node's: with its votes this one could vote twice.
+    /// The files belong to another node. Using them could cause double voting.
     #[error("the files are of node {owner}, not of node {id}")]
     OtherNode {
-        /// Whose they are.
         owner: NodeId,
-        /// Who was started with them.
         id: NodeId,
     },
     /// The files could not be opened or closed.

@@ -1,69 +1,68 @@
-//! The limits of consensus, each with its why.
+//! Consensus limits.
 
 use std::time::Duration;
 
-/// Requests in one log entry: applying them takes about a millisecond.
+/// Maximum requests per log entry. Applying them takes about a millisecond.
 pub const ENTRY_REQUESTS: usize = 512;
 
-/// Bytes of the requests in one log entry, so that one entry delays no heartbeat on a slow link.
-/// A single request may be larger by itself.
+/// Maximum size of an entry's requests, so that one entry cannot delay heartbeats on a slow link. A
+/// single larger request gets its own entry.
 pub const ENTRY_BYTES: usize = 256 << 10;
 
-/// One entry may be on its way for each such part of a heartbeat, which is at least two round
-/// trips: two on a LAN, ten across 80 ms.
+/// One entry may be in flight for each such slice of the heartbeat interval, which is at least two
+/// round trips. That gives two entries on a LAN and ten at 80 ms.
 pub const ENTRY_EVERY: Duration = Duration::from_millis(25);
 
-/// Bytes of one request: the largest command, a workload with every shard, has about 16 KiB.
+/// Maximum size of one request. The largest command, a workload with every shard, has about 16 KiB.
 pub const REQUEST_BYTES: usize = 64 << 10;
 
-/// Requests that wait for a place in an entry. More are held back at the caller.
+/// Capacity of the proposal queue. A full queue applies backpressure to callers.
 pub const WAITING: usize = 4_096;
 
-/// Entries of one append to a follower.
+/// Maximum entries per append RPC.
 pub const APPEND_ENTRIES: u64 = 64;
 
-/// Bytes of the entries of one append to a follower, beyond the first: a message stays far below
-/// what one frame of the fabric takes.
+/// Maximum bytes of entries per append RPC; the first entry is always included. This keeps messages
+/// well below the transport's frame limit.
 pub const APPEND_BYTES: usize = 2 << 20;
 
-/// Bytes of one piece of a snapshot on its way to a node.
+/// Size of one snapshot chunk in transfer.
 pub const SNAPSHOT_PIECE: u64 = 1 << 20;
 
-/// Entries after which a snapshot is made anew. Applying as many at a restart takes under a second.
+/// Number of entries between snapshots. Replaying as many at startup takes under a second.
 pub const SNAPSHOT_EVERY: u64 = 5_000;
 
-/// Entries kept although a snapshot has them, so that a node that was away for a moment needs no
-/// snapshot.
+/// Entries retained behind a snapshot, so that a node needs no snapshot after a brief outage.
 pub const ENTRIES_KEPT: u64 = 1_000;
 
-/// Bytes of entries kept in memory for replication. Older ones are read from the disk; those that
-/// are not on the disk yet are kept whatever they take.
+/// Bytes of entries cached in memory for replication. Older ones are read from disk. Entries that
+/// are not yet in the database stay cached regardless of size.
 pub const CACHE_ENTRIES_BYTES: usize = 16 << 20;
 
-/// redb's page cache of each file: the log of the last minutes, and a few snapshots.
+/// The redb page cache per file: the last few minutes of the log and a few snapshots.
 pub const CACHE_BYTES: usize = 64 << 20;
 
-/// Bytes of an area of the journal: what is moved into the database at once, and read again at a
-/// start. Some seconds of a busy log, thousands of entries of an idle one.
+/// Size of a journal area, the unit that is flushed to the database and replayed at startup. It
+/// holds a few seconds of a busy log, or thousands of entries of an idle one.
 pub const JOURNAL_AREA: u64 = 4 << 20;
 
-/// The same in simulations: it is filled often.
+/// A small journal area for simulations, so that it fills often.
 pub const JOURNAL_AREA_SIMULATED: u64 = 16 << 10;
 
-/// Writes that wait for the log's disk: those of the entries on their way and a few others.
+/// Capacity of the log writer's queue: the in-flight entries and a few other writes.
 pub const WRITES_WAITING: usize = 64;
 
-/// Time between two durable checkpoints of the applied state: what a restart has to apply again, in
-/// a fraction of a second. Each costs the disk two syncs that the log would like to have.
+/// Minimum time between checkpoints of the applied state. A restart replays this much in a fraction
+/// of a second. Each checkpoint costs two fsyncs that compete with the log.
 pub const CHECKPOINT_EVERY: Duration = Duration::from_secs(2);
 
-/// A checkpoint, which is of the whole state, takes no more than this part of the time: a large
-/// state on a slow disk is stored less often, so that it does not hold up the log.
+/// The pause between checkpoints is this multiple of the last one's duration, so that a large state
+/// on a slow disk does not hold up the log.
 pub const CHECKPOINT_PART: u32 = 20;
 
-/// But it is stored this often.
+/// Upper bound on that pause.
 pub const CHECKPOINT_AT_LEAST: Duration = Duration::from_secs(10);
 
-/// Messages without entries that travel to a follower at a time, each telling of a newer commit:
-/// those of a busy leader within a round trip in one place. Far ones are told of fewer commits.
+/// Maximum in-flight heartbeats per follower, each announcing a newer commit. It covers a busy
+/// leader for one LAN round trip; distant followers get fewer commit updates.
 pub const BEATS_FLYING: usize = 8;

@@ -1,4 +1,4 @@
-//! Who takes part in consensus, and who votes.
+//! Raft membership changes.
 
 use super::error::Error;
 use super::node::Consensus;
@@ -10,18 +10,18 @@ use openraft::{BasicNode, ChangeMembers};
 use std::collections::BTreeSet;
 
 impl Consensus {
-    /// Whether a change of voters was begun and broken off: until it is done, majorities of the
-    /// former ones and of the new ones have to agree. [`Self::change_voters`] ends it.
+    /// Returns whether an interrupted change left the cluster in joint consensus, which requires
+    /// majorities of both the old and the new voters. [`Self::change_voters`] completes the change.
     pub fn is_between_voters(&self) -> bool {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
         m.membership_config.membership().get_joint_config().len() > 1
     }
 
-    /// Adds a node that has no vote, and returns when it has caught up. On the leader only.
+    /// Adds a non-voting member and waits until it has caught up. Leader only.
     ///
     /// # Errors
-    /// [`Error::NotLeader`], [`Error::Members`], [`Error::Stopped`].
+    /// Returns [`Error::NotLeader`], [`Error::Members`] or [`Error::Stopped`].
     pub fn add_learner(&self, id: NodeId, address: String) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let node = BasicNode { addr: address };
@@ -29,21 +29,20 @@ impl Consensus {
         })
     }
 
-    /// Makes these the voters; all of them are members already. Who was a voter before stays as a
-    /// learner. On the leader only.
+    /// Replaces the voter set with existing members. Former voters remain as learners. Leader only.
     ///
     /// # Errors
-    /// As [`Self::add_learner`].
+    /// See [`Self::add_learner`].
     pub fn change_voters(&self, voters: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             self.raft.change_membership(voters, true).await.map(|_| ()).map_err(members_error)
         })
     }
 
-    /// Removes learners from the members. On the leader only.
+    /// Removes learners from the membership. Leader only.
     ///
     /// # Errors
-    /// As [`Self::add_learner`].
+    /// See [`Self::add_learner`].
     pub fn remove_learners(&self, nodes: BTreeSet<NodeId>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let change = ChangeMembers::RemoveNodes(nodes);

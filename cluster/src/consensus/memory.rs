@@ -1,4 +1,4 @@
-//! Nodes in one process: a wire with delay, loss and cuts, for tests and measurements.
+//! An in-process Raft network with delay, loss and partitions, for tests and benchmarks.
 
 use super::network::Responder;
 use super::types::NodeId;
@@ -12,7 +12,7 @@ use tokio::time::{sleep, timeout};
 #[derive(Debug)]
 struct Inner {
     nodes: BTreeMap<NodeId, Responder>,
-    /// Pairs between which nothing gets through, in this direction.
+    /// Directed `(from, to)` pairs that drop all messages.
     cut: BTreeSet<(NodeId, NodeId)>,
     loss: f64,
     least: Duration,
@@ -20,12 +20,12 @@ struct Inner {
     rng: Rng,
 }
 
-/// All nodes of the process.
+/// The network between all Raft nodes of a process.
 #[derive(Clone, Debug)]
 pub struct MemoryNet(Arc<Mutex<Inner>>);
 
 impl MemoryNet {
-    /// A net without nodes, delay and loss.
+    /// Creates an empty network without delay or loss.
     pub fn new(seed: u64) -> Self {
         let (nodes, cut) = (BTreeMap::new(), BTreeSet::new());
         let rng = Rng::fork(seed, "net");
@@ -35,26 +35,26 @@ impl MemoryNet {
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
-        // Nothing that holds it can leave it half changed.
+        // No holder of this lock can leave the state half updated.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The wire of a node to all others.
+    /// Returns the transport for node `from`.
     pub fn wire(&self, from: NodeId) -> Arc<dyn Wire> {
         Arc::new(MemoryWire { net: self.clone(), from })
     }
 
-    /// A node answers from now on.
+    /// Starts routing requests for `id` to its handler.
     pub fn connect(&self, id: NodeId, responder: Responder) {
         self.lock().nodes.insert(id, responder);
     }
 
-    /// A node answers no more.
+    /// Makes a node unreachable.
     pub fn disconnect(&self, id: NodeId) {
         self.lock().nodes.remove(&id);
     }
 
-    /// Cuts a node off from all others, silently, or heals all its cuts.
+    /// Silently partitions a node from `others`, or heals those links if `cut` is false.
     pub fn cut_off(&self, id: NodeId, others: &[NodeId], cut: bool) {
         let mut inner = self.lock();
         for &other in others.iter().filter(|o| **o != id) {
@@ -68,18 +68,18 @@ impl MemoryNet {
         }
     }
 
-    /// The share of messages that are lost, and the longest time that one takes, each way.
+    /// Sets the loss probability and the maximum random one-way delay.
     pub fn weather(&self, loss: f64, delay: Duration) {
         let mut inner = self.lock();
         (inner.loss, inner.delay) = (loss, delay);
     }
 
-    /// The time that each message takes at least, each way, besides the weather.
+    /// Sets a fixed one-way latency that is added to the random delay.
     pub fn apart(&self, least: Duration) {
         self.lock().least = least;
     }
 
-    /// How long a message takes, unless it is lost.
+    /// Draws a message's delay, or `None` if it is lost.
     fn travel(&self, from: NodeId, to: NodeId) -> Option<Duration> {
         let inner = &mut *self.lock();
         let lost = inner.rng.chance(inner.loss) || inner.cut.contains(&(from, to));
@@ -100,7 +100,8 @@ impl MemoryWire {
             return Err(WireError::Unreachable(format!("node {to} is down")));
         };
         let Some(there) = net.travel(from, to) else { return std::future::pending().await };
-        // A task of its own: what has arrived is done even if nobody waits for the answer.
+        // Use a separate task, so that a delivered request is processed even if the caller gives
+        // up.
         let answer = tokio::spawn(async move {
             pause(there).await;
             responder.answer(from, &request).await
@@ -112,7 +113,7 @@ impl MemoryWire {
     }
 }
 
-/// Timers have a granularity of a millisecond, so no time must be none.
+/// Skips the timer for a zero delay, because timers have millisecond granularity.
 async fn pause(time: Duration) {
     if !time.is_zero() {
         sleep(time).await;

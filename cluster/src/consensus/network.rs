@@ -1,4 +1,4 @@
-//! openraft's messages over a [`Wire`].
+//! The openraft network implementation on top of a [`RaftTransport`].
 
 use super::beats::Beats;
 use super::participation::{Participates, Participation};
@@ -24,7 +24,7 @@ use std::time::Duration;
 use threat::codec;
 use tokio::time::Instant;
 
-/// The format of the messages.
+/// The version of the message encoding.
 const VERSION: u8 = 1;
 
 #[derive(Serialize, Deserialize)]
@@ -39,13 +39,13 @@ enum Answer {
     Append(AppendEntriesResponse<NodeId>),
     Vote(VoteResponse<NodeId>),
     Snapshot(InstallSnapshotResponse<NodeId>),
-    /// The pieces of the snapshot do not fit together: begin anew.
+    /// A snapshot chunk is out of sequence, so the transfer must restart.
     Mismatch(SnapshotMismatch),
-    /// The node is about to end, or does not take part yet.
+    /// The node is shutting down or does not participate yet.
     Stopped,
 }
 
-/// What can go wrong between two nodes, apart from the wire.
+/// A protocol error, as opposed to a transport failure.
 #[derive(Debug, thiserror::Error)]
 enum Error {
     #[error("the message: {0}")]
@@ -56,7 +56,7 @@ enum Error {
     Other,
 }
 
-/// Answers the requests that other nodes send over their [`Wire`].
+/// The server side of the Raft RPCs that peers send through their [`RaftTransport`].
 #[derive(Clone)]
 pub struct Responder {
     raft: Raft,
@@ -76,13 +76,13 @@ impl Responder {
         Self { raft, watch, participates, level, is_rejecting: Arc::default() }
     }
 
-    /// Returns whether the leader sent entries that this node cannot read, and none that it could
-    /// read since.
+    /// Returns whether this node is rejecting the leader's entries because it cannot decode or
+    /// support them.
     pub fn is_rejecting(&self) -> bool {
         self.is_rejecting.load(Ordering::Relaxed)
     }
 
-    /// Decodes a call, unless it is damaged or has entries above this node's feature level.
+    /// Decodes a request, unless it is malformed or has entries above this node's feature level.
     fn decode(&self, from: NodeId, request: &[u8]) -> Option<Call> {
         let is_supported = |entry: &Entry| match &entry.payload {
             EntryPayload::Normal(batch) => {
@@ -132,8 +132,8 @@ impl Responder {
         Answer::Vote(answer)
     }
 
-    /// The answer to a request of node `from`. Hostile or damaged bytes get an empty one, and so
-    /// does what speaks in the name of another: candidates and leaders speak for themselves.
+    /// Serves a request from node `from`. Returns an empty response for malformed input, or if the
+    /// request carries another node's vote: candidates and leaders send only their own.
     pub fn answer<'a>(&'a self, from: NodeId, request: &'a [u8]) -> BoxFuture<'a, Vec<u8>> {
         Box::pin(async move {
             let Some(call) = self.decode(from, request) else { return Vec::new() };
@@ -172,11 +172,11 @@ impl std::fmt::Debug for Responder {
     }
 }
 
-/// Makes a [`Link`] for each other node.
+/// The factory of one [`PeerClient`] per peer.
 pub(super) struct Network {
     pub wire: Arc<dyn Wire>,
     pub heartbeat: Duration,
-    /// How far this node's log is on its disk: no more is told to be committed.
+    /// The durable position of the local log, which caps the announced commit index.
     pub stored: Stored,
 }
 
@@ -191,7 +191,7 @@ impl RaftNetworkFactory<Types> for Network {
     }
 }
 
-/// What is said to one other node.
+/// The openraft client for one peer.
 pub(super) struct Link {
     way: Way,
     heartbeat: Duration,
@@ -199,7 +199,7 @@ pub(super) struct Link {
     beats: Beats,
 }
 
-/// The way to one other node.
+/// The typed RPC channel to one peer.
 #[derive(Clone)]
 struct Way {
     wire: Arc<dyn Wire>,
@@ -293,7 +293,8 @@ impl RaftNetwork<Types> for Link {
         }
     }
 
-    /// Two heartbeats: a node that is back is found before others miss it.
+    /// Retries every two heartbeats, so that a returning node is contacted before its election
+    /// timeout.
     fn backoff(&self) -> Backoff {
         Backoff::new(std::iter::repeat(self.heartbeat * 2))
     }
@@ -308,7 +309,7 @@ mod tests {
     use std::sync::Mutex;
     use tokio::time::sleep;
 
-    /// Takes note of how far each message says that the log is committed.
+    /// A fake follower that records the commit index of each message.
     #[derive(Default)]
     struct Follower(Mutex<Vec<Option<u64>>>);
 
@@ -345,14 +346,14 @@ mod tests {
         let wait = |ms| sleep(Duration::from_millis(ms));
         link.append_entries(rpc(3, &[4, 5], 5), option()).await.unwrap();
         assert_eq!(told(), [3]);
-        // What only tells of a commit waits for the disk, and nobody waits for it.
+        // A heartbeat waits in the background for the leader's disk.
         link.append_entries(rpc(5, &[], 5), option()).await.unwrap();
         wait(10).await;
         assert_eq!(told(), [3]);
         stored.grow(Some(id(5)));
         wait(5).await;
         assert_eq!(told(), [3, 5]);
-        // A slow disk does not hold up the rhythm.
+        // A slow disk delays a heartbeat by at most one interval.
         link.append_entries(rpc(5, &[], 6), option()).await.unwrap();
         wait(55).await;
         assert_eq!(told(), [3, 5, 5]);

@@ -1,4 +1,4 @@
-//! One node's part in consensus.
+//! The local Raft node.
 
 use super::error::Error;
 use super::limits::{
@@ -26,21 +26,21 @@ use tokio::sync::{mpsc, oneshot, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep, timeout};
 
-/// How a node takes part.
+/// The configuration of a Raft node.
 #[derive(Clone, Copy, Debug)]
 pub struct Options {
-    /// Its id: never one that was used before, not even by this machine if its files were lost.
+    /// The node id. It must never be reused, not even by the same machine after losing its files.
     pub id: NodeId,
-    /// The timeouts of the cluster.
+    /// Must be the same on all nodes.
     pub profile: Profile,
-    /// Entries after which a snapshot is made anew.
+    /// Number of entries between snapshots.
     pub snapshot_every: u64,
-    /// Entries kept although a snapshot has them.
+    /// Number of entries retained behind a snapshot.
     pub entries_kept: u64,
 }
 
 impl Options {
-    /// The usual ones.
+    /// Creates a configuration with the default snapshot policy.
     pub const fn new(id: NodeId, profile: Profile) -> Self {
         Self { id, profile, snapshot_every: SNAPSHOT_EVERY, entries_kept: ENTRIES_KEPT }
     }
@@ -54,12 +54,12 @@ impl Options {
             election_timeout_max: millis(self.profile.election_max),
             install_snapshot_timeout: millis(self.profile.install_snapshot),
             max_payload_entries: APPEND_ENTRIES,
-            // Voters take turns instead.
+            // The `election` module schedules elections instead.
             enable_elect: false,
             snapshot_policy: SnapshotPolicy::LogsSinceLast(self.snapshot_every),
             snapshot_max_chunk_size: SNAPSHOT_PIECE,
             max_in_snapshot_log_to_keep: self.entries_kept,
-            // Beyond what is kept anyway only a snapshot helps.
+            // A follower that lags beyond the retained entries needs a snapshot.
             replication_lag_threshold: self.snapshot_every + self.entries_kept,
             ..Config::default()
         };
@@ -67,49 +67,39 @@ impl Options {
     }
 }
 
-/// What a node does in consensus.
+/// A node's role in Raft. The lowercased variant name appears in status output.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// Takes what the leader has; has no vote.
+    /// Replicates the log without voting.
     Learner,
-    /// Votes.
     Follower,
-    /// Stands for election.
     Candidate,
-    /// Leads.
     Leader,
-    /// Its files were restored from a copy, and it does not vote yet.
+    /// Restored from a backup and not yet fully participating.
     Restored,
-    /// Has stopped.
     Stopped,
 }
 
-/// How things are with a node.
+/// A node's view of the Raft state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Status {
-    /// What it does.
     pub role: Role,
-    /// The term it knows of.
     pub term: u64,
-    /// Who leads, as far as it knows.
     pub leader: Option<NodeId>,
-    /// The last index of its log.
     pub last_log: u64,
-    /// The last index that is applied.
     pub applied: u64,
-    /// The last index that the snapshot has, if there is one.
+    /// The last index in the snapshot, if there is one.
     pub snapshot: Option<u64>,
-    /// The last index that is no longer in the log, if there is one.
+    /// The last index purged from the log, if any.
     pub purged: Option<u64>,
-    /// Who votes.
     pub voters: BTreeSet<NodeId>,
-    /// All members by id, with their address; learners too.
+    /// The addresses of all members, including learners.
     pub members: BTreeMap<NodeId, String>,
-    /// How long ago a majority was last heard from, in milliseconds; of a leader only.
+    /// Milliseconds since a quorum last acknowledged this node. Leader only.
     pub majority_heard_ms: Option<u64>,
 }
 
-/// Takes part in consensus until [`Self::shutdown`].
+/// A running Raft node. Stop it with [`Self::shutdown`].
 pub struct Consensus {
     pub(super) raft: Raft,
     state: StateMachine,
@@ -124,12 +114,12 @@ pub struct Consensus {
 }
 
 impl Consensus {
-    /// Starts with what `storage` holds. A new node waits until it is added to a cluster, or founds
-    /// one ([`Self::found`]).
+    /// Starts the node from `storage`. A new node waits to be added to a cluster, or creates one
+    /// with [`Self::bootstrap`].
     ///
     /// # Errors
-    /// [`Error::Profile`] when the timeouts make no sense, [`Error::OtherNode`] when the storage is
-    /// another node's, [`Error::Store`] and [`Error::Stopped`] when it fails.
+    /// Returns [`Error::Profile`] for invalid timeouts, [`Error::OtherNode`] if the storage belongs
+    /// to another node, and [`Error::Store`] or [`Error::Stopped`] if the storage fails.
     pub fn start(
         options: Options,
         storage: Storage,
@@ -186,32 +176,32 @@ impl Consensus {
         matched.map(|(id, last)| (*id, last.map_or(0, |last| last.index))).collect()
     }
 
-    /// How far it takes part.
+    /// Returns the current participation level.
     pub fn participation(&self) -> Participation {
         self.participates.now()
     }
 
-    /// Waits until it takes part in full.
+    /// Waits until the node participates fully.
     pub fn participates(&self) -> BoxFuture<'_, ()> {
         Box::pin(self.participates.full())
     }
 
-    /// What is to be thought of voters that do not answer a restored node.
+    /// Returns how a restored node treats unreachable voters.
     pub const fn others(&self) -> Others {
         self.others
     }
 
-    /// Takes part to this degree from now on, or further if it does already.
+    /// Raises the participation level to at least `to`.
     pub fn participate(&self, to: Participation) {
         self.participates.raise(to);
     }
 
-    /// Follows no leader of this term or an earlier one any more, which is kept on the disk. One
-    /// that leads now learns of it and has to be elected anew. False while the lease of the leader
-    /// may last that the node knew when it started.
+    /// Durably rejects all leaders of `term` and earlier, which forces a current leader to be
+    /// re-elected. Returns `false` while the lease of the leader known at startup may still be
+    /// valid.
     pub fn follows_after(&self, term: u64) -> BoxFuture<'_, bool> {
         Box::pin(async move {
-            // A vote for a candidate that is greater than any, with a log that is longer than any.
+            // Vote for a fictitious candidate with the greatest possible id and log.
             let most = u64::MAX;
             let last_log_id = Some(LogId::new(CommittedLeaderId::new(most, most), most));
             let vote = VoteRequest { vote: Vote::new(term, most), last_log_id };
@@ -219,16 +209,16 @@ impl Consensus {
         })
     }
 
-    /// The term of the last entry that is applied.
+    /// Returns the term of the last applied entry.
     pub fn applied_term(&self) -> u64 {
         self.state.read().last.map_or(0, |l| l.leader_id.term)
     }
 
-    /// Founds a cluster of these voters, by id and address. To be called on one of them, once; on a
-    /// cluster that is there already it does nothing.
+    /// Creates a cluster from these voter ids and addresses. Call it once, on one of the voters. It
+    /// does nothing on an initialized node.
     ///
     /// # Errors
-    /// [`Error::Members`] when this node is not among them.
+    /// Returns [`Error::Members`] if this node is not among the voters.
     pub fn found(&self, voters: BTreeMap<NodeId, String>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let nodes: BTreeMap<_, _> =
@@ -241,17 +231,17 @@ impl Consensus {
         })
     }
 
-    /// A new client; `nonce` is drawn at random. Its requests are numbered from 1.
+    /// Creates a control log client from a random `nonce`. Number its requests from 1.
     pub fn client(&self, nonce: u64) -> Client {
         Client { opened: self.applied(), nonce }
     }
 
-    /// Proposes a request and gives the reply once it is applied. After [`Error::Timeout`] or
-    /// [`Error::Stopped`] the outcome is unknown: repeat the same request, on any node.
+    /// Proposes a request and returns its reply once it is applied. After [`Error::Timeout`] or
+    /// [`Error::Stopped`] the outcome is unknown; retry the same request on any node.
     ///
     /// # Errors
-    /// [`Error::NotLeader`], [`Error::Timeout`], [`Error::Stopped`], [`Error::TooLarge`]. A refusal
-    /// by the control log is a reply, not an error.
+    /// Returns [`Error::NotLeader`], [`Error::Timeout`], [`Error::Stopped`] or [`Error::TooLarge`].
+    /// A rejection by the control log is a reply, not an error.
     pub fn propose(
         &self,
         request: Request,
@@ -260,7 +250,7 @@ impl Consensus {
         self.proposal(request, within)
     }
 
-    /// As [`Self::propose`], for a task of its own.
+    /// Equivalent to [`Self::propose`]. The future is `'static` and can be spawned.
     pub fn proposal(
         &self,
         request: Request,
@@ -283,17 +273,18 @@ impl Consensus {
         })
     }
 
-    /// Reads what is applied on this node, which may be behind, with the index it is applied up to.
-    /// `look` should be quick: nothing is applied meanwhile.
+    /// Reads the locally applied state, which may be stale, and also returns the applied index. `f`
+    /// blocks the state machine, so it must be quick.
     pub fn read<R>(&self, look: impl FnOnce(&ControlLog) -> R) -> (u64, R) {
         let applied = self.state.read();
         (applied.last.map_or(0, |l| l.index), look(&applied.log))
     }
 
-    /// As [`Self::read`], but linearizable: confirms with a majority first. On the leader only.
+    /// Like [`Self::read`], but first confirms leadership with a quorum. Leader only.
     ///
     /// # Errors
-    /// [`Error::NotLeader`], [`Error::NoMajority`], [`Error::Timeout`], [`Error::Stopped`].
+    /// Returns [`Error::NotLeader`], [`Error::NoMajority`], [`Error::Timeout`] or
+    /// [`Error::Stopped`].
     pub async fn read_linearizable<R>(
         &self,
         within: Duration,
@@ -302,7 +293,7 @@ impl Consensus {
         self.leads(within).await.map(|()| self.read(look))
     }
 
-    /// Asks a majority whether this node leads.
+    /// Confirms leadership with a quorum.
     fn leads(&self, within: Duration) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             match timeout(within, self.raft.ensure_linearizable()).await {
@@ -319,8 +310,9 @@ impl Consensus {
         })
     }
 
-    /// The term that this node leads, as Raft itself knows it now; what [`Self::status`] shows may
-    /// be a little older. Others may have elected another leader without its knowledge.
+    /// Returns the term in which this node leads, read directly from the Raft core;
+    /// [`Self::status`] may lag behind it. Another leader may have been elected without this node's
+    /// knowledge.
     pub fn term_led(&self) -> BoxFuture<'_, Option<u64>> {
         Box::pin(async move {
             let vote = self.raft.with_raft_state(|state| *state.vote_ref()).await.ok()?;
@@ -331,29 +323,29 @@ impl Consensus {
         })
     }
 
-    /// The index up to which this node has applied.
+    /// Returns the last applied index.
     pub fn applied(&self) -> u64 {
         self.state.read().last.map_or(0, |l| l.index)
     }
 
-    /// Notifies of changes of the applied state, by index; changes in quick succession may be
-    /// merged.
+    /// Subscribes to the applied index. Rapid changes may be coalesced.
     pub fn changes(&self) -> watch::Receiver<u64> {
         self.state.index()
     }
 
-    /// As [`Self::changes`], but only of commands that nodes act on by themselves
-    /// ([`regions::control_log::Command::is_followed`]).
+    /// Like [`Self::changes`], but only for commands that nodes react to
+    /// ([`regions::control_log::Command::is_watched`]).
     pub fn followed(&self) -> watch::Receiver<u64> {
         self.state.followed()
     }
 
-    /// Answers what other nodes send.
+    /// Returns a handler for RPCs from peers.
     pub fn responder(&self) -> Responder {
         Responder::new(self.raft.clone(), self.state.watch(), self.participates.clone(), self.level)
     }
 
-    /// The term in which this node leads, if it does, as far as [`Self::status`] knows.
+    /// Returns the term in which this node leads, according to the same metrics as
+    /// [`Self::status`].
     pub fn leads_in(&self) -> Option<u64> {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
@@ -361,7 +353,6 @@ impl Consensus {
         leads.then_some(m.current_term)
     }
 
-    /// How things are.
     pub fn status(&self) -> Status {
         let metrics = self.raft.metrics();
         let m = metrics.borrow();
@@ -380,7 +371,7 @@ impl Consensus {
                 _ => Role::Restored,
             },
             term: m.current_term,
-            // Who led by the files of a silent one may be long gone.
+            // The leader recorded in a backup may be long gone.
             leader: m.current_leader.filter(|_| self.participation() > Participation::Silent),
             last_log: m.last_log_index.unwrap_or_default(),
             applied: m.last_applied.map_or(0, |l| l.index),
@@ -392,23 +383,23 @@ impl Consensus {
         }
     }
 
-    /// Makes a snapshot soon.
+    /// Triggers a snapshot without waiting for it.
     ///
     /// # Errors
-    /// [`Error::Stopped`].
+    /// Returns [`Error::Stopped`] if Raft has stopped.
     pub fn snapshot(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.raft.trigger().snapshot().await.map_err(|_| Error::Stopped) })
     }
 
-    /// Stands for election now, for a planned change of the leader once that one has stopped.
+    /// Starts an election immediately, for a planned handover after the leader has stopped.
     ///
     /// # Errors
-    /// [`Error::Stopped`].
+    /// Returns [`Error::Stopped`] if Raft has stopped.
     pub fn elect(&self) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move { self.raft.trigger().elect().await.map_err(|_| Error::Stopped) })
     }
 
-    /// Ends this node's part at once and stores nothing, as a crash would: for simulations.
+    /// Stops the node without a checkpoint, to simulate a crash.
     pub fn abandon(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             self.checkpoints.abort();
@@ -417,18 +408,18 @@ impl Consensus {
         })
     }
 
-    /// Ends this node's part, stores what is applied and returns when the files are closed, which
-    /// is not before every [`Responder`] is dropped.
+    /// Stops the node, checkpoints the applied state and waits for the files to close. That
+    /// requires every [`RaftHandler`] to be dropped.
     ///
     /// # Errors
-    /// [`Error::Stopped`] when the last checkpoint could not be stored; a restart then applies
-    /// more of the log again.
+    /// Returns [`Error::Stopped`] if the final checkpoint fails. The next start then replays more
+    /// of the log.
     pub fn shutdown(self) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
             let Self { raft, state, asked, proposer, checkpoints, standing, closing, .. } = self;
             drop(asked);
             let _ = raft.shutdown().await;
-            // They end with what they wait for; a panic in them was told by then.
+            // Any panic in these tasks has already been reported, so their results are ignored.
             checkpoints.abort();
             standing.abort();
             let _ = (proposer.await, checkpoints.await, standing.await);

@@ -1,32 +1,32 @@
-//! How far a node takes part in consensus. Usually in all of it; one whose files were restored from
-//! a copy may have promised what it does not know any more, and gets there in steps.
+//! Participation levels. A node normally participates fully. One restored from a backup may have
+//! forgotten votes and acknowledgments, so it rejoins in stages.
 
 use std::sync::Arc;
 use tokio::sync::watch;
 
-/// How far a node takes part; each step has those before it.
+/// The extent to which a node takes part in Raft. Each level includes the previous ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Participation {
-    /// It answers nothing.
+    /// Serves no Raft RPCs.
     Silent,
-    /// It takes what a leader has.
+    /// Accepts entries and snapshots from a leader.
     Follows,
-    /// It votes for others.
+    /// Grants votes.
     Votes,
-    /// It stands for election.
+    /// Runs for election.
     Full,
 }
 
-/// Voters without which a restored node knows too little.
+/// A restored node's policy for unreachable voters that it needs for a safe recovery.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Others {
-    /// They are waited for.
+    /// Wait for them.
     Awaited,
-    /// They are lost for good, and with them what they alone knew.
+    /// Treat them as permanently lost, along with any entries that only they had.
     Lost,
 }
 
-/// Clones share it.
+/// A shared, monotonically increasing participation level.
 #[derive(Clone, Debug)]
 pub(super) struct Participates(Arc<watch::Sender<Participation>>);
 
@@ -35,18 +35,17 @@ impl Participates {
         Self(Arc::new(watch::Sender::new(first)))
     }
 
-    /// How far it takes part now.
     pub fn now(&self) -> Participation {
         *self.0.borrow()
     }
 
-    /// Waits until it takes part in full.
+    /// Waits for full participation.
     pub async fn full(&self) {
-        // It lasts for as long as this.
+        // Cannot fail: `self` keeps the sender alive.
         let _ = self.0.subscribe().wait_for(|now| *now == Participation::Full).await;
     }
 
-    /// Goes a step further, or stays.
+    /// Raises the level to at least `to`.
     pub fn raise(&self, to: Participation) {
         self.0.send_modify(|now| *now = to.max(*now));
     }

@@ -1,18 +1,17 @@
-//! Timeouts, one profile for the whole cluster, chosen from the widest link between voters.
+//! Raft timing profiles. The whole cluster uses one, chosen for the slowest link between voters.
 
 use std::time::Duration;
 
-/// Timeouts of consensus. A heartbeat takes at least twice the 99th percentile of the round trip,
-/// since an append that takes longer than one heartbeat is given up.
+/// Raft timeouts. The heartbeat interval must be at least twice the p99 round-trip time, because an
+/// append times out after one interval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Profile {
-    /// Time between two heartbeats.
     pub heartbeat: Duration,
-    /// A follower that heard nothing stands for election after this at the earliest.
+    /// Minimum election timeout.
     pub election_min: Duration,
-    /// And after this at the latest; a leader's lease, too.
+    /// Maximum election timeout, which is also the leader lease.
     pub election_max: Duration,
-    /// Time for sending and installing one piece of a snapshot.
+    /// Timeout for sending and installing one snapshot chunk.
     pub install_snapshot: Duration,
 }
 
@@ -29,21 +28,21 @@ impl Profile {
             heartbeat: Duration::from_millis(heartbeat),
             election_min: Duration::from_millis(election_min),
             election_max: Duration::from_millis(election_max),
-            // openraft's 200 ms would never get a snapshot over a wide link.
+            // openraft's default of 200 ms is too short for a WAN link.
             install_snapshot: Duration::from_millis(5_000),
         }
     }
 
-    /// The profiles by their names in configurations.
+    /// The profiles by configuration name.
     const NAMED: [(&'static str, Self); 3] =
         [("lan", Self::LAN), ("wan80", Self::WAN_80), ("wan150", Self::WAN_150)];
 
-    /// The profile of a name in configuration: `lan`, `wan80` or `wan150`.
+    /// Looks up a profile by its configuration name: `lan`, `wan80` or `wan150`.
     pub fn named(name: &str) -> Option<Self> {
         Self::NAMED.iter().find(|(known, _)| *known == name).map(|(_, profile)| *profile)
     }
 
-    /// Its name in configurations; simulations have others.
+    /// Returns the configuration name, or `another` for a custom profile as simulations use.
     pub fn name(&self) -> &'static str {
         Self::NAMED.iter().find(|(_, known)| known == self).map_or("another", |(name, _)| name)
     }

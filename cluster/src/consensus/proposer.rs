@@ -1,5 +1,5 @@
-//! Puts requests into log entries: whatever waits goes into the next entry. While entries are on
-//! their way new requests gather, so that nothing has to linger for company.
+//! Batches proposals into log entries. Requests accumulate while earlier entries are in flight, so
+//! batching needs no linger timer.
 
 use super::error::Error;
 use super::limits::{ENTRY_BYTES, ENTRY_EVERY, ENTRY_REQUESTS};
@@ -13,7 +13,7 @@ use std::collections::VecDeque;
 use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 
-/// A request that waits for its reply.
+/// A request and the channel for its reply.
 pub(super) struct Proposal {
     pub request: Request,
     pub bytes: usize,
@@ -22,7 +22,7 @@ pub(super) struct Proposal {
 
 type Tells = Vec<oneshot::Sender<Result<Reply, Error>>>;
 
-/// Proposes until nobody can ask any more, or Raft has stopped.
+/// Proposes batches until the queue is closed.
 pub(super) async fn run(raft: Raft, profile: Profile, mut asked: mpsc::Receiver<Proposal>) {
     let mut waiting = VecDeque::new();
     let mut flying = JoinSet::new();
@@ -50,21 +50,20 @@ pub(super) async fn run(raft: Raft, profile: Profile, mut asked: mpsc::Receiver<
             Err(_) => tells.into_iter().for_each(|t| drop(t.send(Err(Error::Stopped)))),
         }
     }
-    // Those on their way are still answered.
+    // Deliver the replies that are still in flight.
     while flying.join_next().await.is_some() {}
 }
 
-/// Entries on their way at once. With a second one the next is on the way while the replies to the
-/// first travel; alone, a node would only split what its disk takes in one sync. Over wide links
-/// there are more: what is in the log when an append is answered goes with the next one, and what
-/// is not has to wait for another round trip.
+/// Returns the maximum number of entries in flight. With several voters, a second entry overlaps
+/// with the replies to the first; on a single node it would only split one fsync into two. Slow
+/// links get more, because an entry that misses the next append waits a whole round trip.
 fn in_flight(raft: &Raft, profile: Profile) -> usize {
     let voters = raft.metrics().borrow().membership_config.voter_ids().count();
     let far = profile.heartbeat.as_millis() / ENTRY_EVERY.as_millis();
     if voters > 1 { far as usize } else { 1 }
 }
 
-/// The next entry, without those that nobody waits for any more: they can be asked again.
+/// Takes the next batch. Proposals whose callers gave up are skipped, since they can be retried.
 fn take(waiting: &mut VecDeque<Proposal>) -> (Batch, Tells) {
     let (mut batch, mut tells, mut bytes) = (Vec::new(), Vec::new(), 0);
     while batch.len() < ENTRY_REQUESTS
@@ -101,12 +100,12 @@ async fn answer(receiver: Receiver, tells: Tells) {
 
 fn tell_all(tells: Tells, replies: Replies) {
     for (tell, reply) in tells.into_iter().zip(replies) {
-        // Who asked may have given up.
+        // The caller may have given up.
         let _ = tell.send(Ok(reply));
     }
 }
 
-/// Who leads instead.
+/// Converts openraft's redirect into an error that identifies the leader.
 pub(super) fn not_leader(to: &ForwardToLeader<u64, BasicNode>) -> Error {
     let address = to.leader_node.as_ref().map(|n| n.addr.clone());
     Error::NotLeader { leader: to.leader_id, address }

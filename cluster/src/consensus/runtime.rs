@@ -1,5 +1,5 @@
-//! tokio, with randomness that can be seeded: openraft draws its election timeouts from its
-//! runtime, and a simulation has to draw the same ones for the same seed.
+//! A tokio runtime adapter with seedable randomness. openraft draws its election timeouts from the
+//! runtime, and simulations must be reproducible.
 
 use openraft::{AsyncRuntime, TokioRuntime};
 use rand::SeedableRng;
@@ -10,25 +10,25 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use threat::entropy::mix64;
 
-/// Draws of threads without a seed of their own.
+/// The RNG state of threads without their own seed.
 static PROCESS: AtomicU64 = AtomicU64::new(0);
 
 thread_local! {
     static THREAD: Cell<Option<u64>> = const { Cell::new(None) };
 }
 
-/// Mixes `entropy` into what this process draws. Nodes that share a seed would stand for election
-/// at the same moments.
+/// Mixes `entropy` into the process-wide seed. Nodes with the same seed would start elections at
+/// the same time.
 pub fn seed_process(entropy: u64) {
     PROCESS.fetch_xor(mix64(entropy), Ordering::Relaxed);
 }
 
-/// Makes the draws of this thread depend on `seed` alone: for simulations, which run on one thread.
+/// Makes this thread's randomness depend only on `seed`, for single-threaded simulations.
 pub fn seed_thread(seed: u64) {
     THREAD.set(Some(seed));
 }
 
-/// tokio with seedable draws.
+/// The tokio runtime with a seedable RNG.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Runtime;
 

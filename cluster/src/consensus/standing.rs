@@ -1,16 +1,16 @@
-//! When a voter without contact to a leader starts an election: voters take turns.
+//! Election scheduling: voters that lose contact with the leader take turns as candidates.
 //!
-//! openraft 0.9 looks at a random timeout once in one and a half heartbeats. Two voters then often
-//! become candidates at once. After the loss of a leader that was writing, one of them often lacks
-//! its last entry: a first candidate with the shorter log cannot win, waits for twice the longest
-//! timeout, and its vote may block the other candidate. Of 30 leaders killed at 80 ms, eight were
-//! replaced after six to nine seconds instead of three.
+//! openraft 0.9 checks its random timeout only every 1.5 heartbeats, so two voters often become
+//! candidates at once. If the leader failed while writing, one of them often lacks its last entry.
+//! That candidate cannot win, waits twice the maximum timeout, and may block the other with its
+//! vote. With that scheme and 80 ms links, 8 of 30 killed leaders took six to nine seconds to
+//! replace instead of three.
 //!
-//! Here voters take turns, by id, within the same bounds. openraft orders votes by term and then by
-//! id, so the later candidate of a term has the greater vote: a candidate with the shorter log
-//! blocks nobody, and nobody grants it the same term. (Raft needs a random timeout since its votes
-//! of one term are not ordered: Ongaro and Ousterhout, "In search of an understandable consensus
-//! algorithm", 2014, section 5.2.)
+//! Here, voters take turns by id within the same bounds. openraft orders votes by term and then by
+//! id, so the later candidate of a term has the greater vote, and an earlier candidate with a
+//! shorter log cannot block it. Standard Raft needs random timeouts because its votes within a term
+//! are unordered (Ongaro and Ousterhout, "In search of an understandable consensus algorithm",
+//! 2014, section 5.2).
 
 use super::participation::{Participates, Participation};
 use super::profile::Profile;
@@ -19,20 +19,19 @@ use openraft::{BasicNode, RaftState, ServerState};
 use std::time::Duration;
 use tokio::time::{Instant, sleep_until};
 
-/// A voter that stands again and again waits twice as long each time, up to so many times: to stand
-/// anew ends what is under way, and on a slow disk a vote may take longer to be stored than the
-/// shortest timeout.
+/// Maximum number of times that the timeout doubles after failed elections. A new election cancels
+/// the current one, and on a slow disk persisting a vote can take longer than the minimum timeout.
 const LONGEST: u32 = 2;
 
-/// What decides when a voter stands.
+/// The inputs that determine when a voter starts an election.
 #[derive(Clone, Copy, Debug)]
 struct View {
     leads: bool,
-    /// Its place among the voters that may stand, and how many there are; none when it has no vote.
+    /// The node's rank among the candidates, and the number of voters. `None` for a learner.
     turn: Option<(u32, u32)>,
-    /// Whether there was a leader under its vote.
+    /// Whether the current vote is committed to a leader.
     led: bool,
-    /// When that leader was last heard, or the vote was cast; nothing since it started.
+    /// The time of the last leader contact or vote, or `None` if there was none since startup.
     heard: Option<Instant>,
 }
 
@@ -40,24 +39,25 @@ impl View {
     fn of(state: &RaftState<NodeId, BasicNode, Instant>, id: NodeId) -> Self {
         let (membership, vote) = (state.membership_state.effective(), state.vote_ref());
         let led = vote.is_committed();
-        // Who led and is not heard is not waited for.
+        // The unresponsive leader does not get a turn.
         let gone = vote.leader_id().voted_for().filter(|leader| led && *leader != id);
         let standing = || membership.voter_ids().filter(|voter| Some(*voter) != gone);
         let before = standing().filter(|voter| *voter < id).count();
         let votes = standing().any(|voter| voter == id);
-        // Members are few.
+        // The counts are small enough for `u32`.
         let turn = votes.then(|| (before as u32, membership.voter_ids().count() as u32));
         let leads = state.server_state == ServerState::Leader;
         Self { leads, turn, led, heard: state.vote_last_modified() }
     }
 
-    /// When it stands, if nothing changes until then. `tries` have failed since it heard a leader.
+    /// Returns when to start an election if nothing changes, after `tries` failed ones since the
+    /// last leader contact.
     fn stands_at(&self, started: Instant, profile: &Profile, tries: u32) -> Option<Instant> {
         let (turn, voters) = self.turn.filter(|_| !self.leads)?;
         let since = self.heard.unwrap_or(started);
         let patience = 1 << tries.saturating_sub(1).min(LONGEST);
         if voters == 1 && tries == 0 {
-            // There is nobody to wait for.
+            // A sole voter need not wait.
             return Some(started);
         }
         let led = self.led && self.heard.is_some();
@@ -67,7 +67,7 @@ impl View {
     }
 }
 
-/// Lets this node stand whenever it is due, until Raft ends.
+/// Starts elections when they are due, until Raft stops.
 pub(super) async fn run(raft: Raft, id: NodeId, profile: Profile, participates: Participates) {
     let started = Instant::now();
     let mut tries = 0;
@@ -78,7 +78,7 @@ pub(super) async fn run(raft: Raft, id: NodeId, profile: Profile, participates: 
         let now = Instant::now();
         let next = match view.stands_at(started, &profile, tries) {
             _ if participates.now() < Participation::Full => now + profile.heartbeat,
-            // Who leads, or has no vote, is not due before this time after that has changed.
+            // If a leader or learner changes its role now, no election is due before this.
             None => now + profile.election_min,
             Some(at) if at > now => at,
             Some(_) => match raft.trigger().elect().await {
@@ -109,10 +109,12 @@ mod tests {
             };
             let (first, second) = (at(0, true, heard), at(1, true, heard));
             assert_eq!(first - last, profile.election_max + profile.election_min);
-            // A vote and its answer fit in between: a heartbeat is at least two round trips.
+            // A vote's round trip fits between two turns, because a heartbeat is at least two round
+            // trips.
             assert!(second - first >= profile.heartbeat.mul_f64(0.9), "{:?}", second - first);
             assert!(at(2, true, heard) - last <= profile.election_max * 2);
-            // Nobody led: no lease to wait for. Nothing was heard: from the start on.
+            // Without a leader there is no lease to wait for. Without any contact, the timeout runs
+            // from startup.
             assert_eq!(at(0, false, heard) - last, profile.election_min);
             assert_eq!(at(0, true, None) - started, profile.election_min);
         }
@@ -125,7 +127,7 @@ mod tests {
         let alone = View { leads: false, turn: Some((0, 1)), led: true, heard: None };
         let at = |tries| alone.stands_at(started, &Profile::LAN, tries).unwrap() - started;
         assert_eq!(at(0), Duration::ZERO);
-        // What is under way is given more and more time.
+        // Repeated elections back off exponentially.
         let min = Profile::LAN.election_min;
         assert_eq!([at(1), at(2), at(3), at(9)], [min, min * 2, min * 4, min * 4]);
     }

@@ -1,14 +1,14 @@
-//! The storage of consensus. `raft.redb` holds the log and the vote, `raft.journal` the latest
-//! additions to them; each addition is on disk before it is acknowledged ([`Stored`]). `state.redb`
-//! holds the applied state and the last snapshot.
+//! Raft storage. `raft.redb` holds the log and the vote, and `raft.journal` holds their most recent
+//! changes, each durable before it is acknowledged ([`DurableLogId`]). `state.redb` holds the
+//! applied state and the latest snapshot.
 //!
-//! The applied state lives in memory and is checkpointed twice a second, whole: it is small, and
-//! what was applied since the last checkpoint is in the log. So the log must keep what the
-//! checkpoint lacks: [`LogStore`] purges only up to the durable applied position. openraft purges
-//! the log while it installs a snapshot, so without that rule a power cut could leave neither.
+//! The applied state is small, lives in memory and is checkpointed whole every few seconds. The log
+//! must retain everything since the last checkpoint, so [`LogStore`] purges only up to the durably
+//! applied position. openraft purges the log while it installs a snapshot, so without this rule a
+//! power loss could destroy both.
 //!
-//! Two databases, since a commit of the one would wait for the other's writer. The journal takes
-//! one sync and one small write for each addition; the log alone took two syncs and eight pages.
+//! There are two databases because redb allows only one writer per database. The journal needs one
+//! fsync and one small write per append, where the database needs two fsyncs and eight pages.
 
 #![allow(clippy::result_large_err, reason = "openraft's storage traits give this error by value")]
 
@@ -46,23 +46,23 @@ use std::sync::Arc;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
-/// Ends the process when the disk under consensus fails. A failed write is never retried: after a
-/// failed sync it is unknown what reached the disk.
+/// The callback that stops the process on a disk failure. Failed writes are never retried, because
+/// the disk's contents are unknown after a failed fsync.
 #[derive(Clone)]
 pub struct Fatal(Arc<dyn Fn(&store::Error) + Send + Sync>);
 
 impl Fatal {
-    /// `end` is called with the reason; in production it does not return.
+    /// Wraps `on_failure`, which does not return in production.
     pub fn new(end: impl Fn(&store::Error) + Send + Sync + 'static) -> Self {
         Self(Arc::new(end))
     }
 
-    /// Ends the process.
+    /// Invokes the callback.
     pub(crate) fn end(&self, error: &store::Error) {
         (self.0)(error);
     }
 
-    /// Ends the process, and if that returns, tells openraft to stop.
+    /// Invokes the callback and, if it returns, produces the error that stops openraft.
     fn tell(&self, error: &store::Error) -> StorageError {
         self.end(error);
         broken(error)
@@ -75,50 +75,46 @@ impl std::fmt::Debug for Fatal {
     }
 }
 
-/// Sees what a node applies, in its order: a journal of what was agreed on. Called while nothing
-/// else is applied, so it must be quick.
+/// An observer of everything that a node applies, in order. Its methods block the state machine and
+/// must be quick.
 pub trait Watch: Send + Sync + 'static {
-    /// The entry at an index was applied: its requests, their replies and the state after it.
-    /// An entry of consensus itself has no requests.
+    /// Receives an applied entry's requests, their replies and the resulting state. Raft's own
+    /// entries have no requests.
     fn applied(&self, index: u64, requests: &[Request], replies: &[Reply], log: &ControlLog);
 
-    /// A state that another node sent took the place of all entries up to an index.
+    /// Receives a snapshot from the leader that replaced all entries up to `index`.
     fn installed(&self, index: u64, log: &ControlLog);
 
-    /// An answer is about to leave that others rely on.
+    /// Receives a promise just before the response that carries it is sent.
     fn promises(&self, _: Promise) {}
 }
 
-/// What others rely on once they are answered, and so has to survive a power cut.
+/// A claim in a Raft response that peers rely on, so it must survive a power loss.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Promise {
-    /// The log up to an index, as the leader of a term has it.
+    /// The log matches that of the leader of `term` up to `index`.
     Log {
-        /// The term.
         term: u64,
-        /// The index.
         index: u64,
     },
-    /// The vote of a term.
+    /// The vote in `term` went to `candidate`.
     Vote {
-        /// The term.
         term: u64,
-        /// For whom.
         candidate: u64,
     },
 }
 
-/// What openraft is told.
+/// Wraps an error for openraft.
 fn broken(error: &(impl std::error::Error + 'static)) -> StorageError {
     StorageIOError::new(ErrorSubject::Store, ErrorVerb::Write, AnyError::new(error)).into()
 }
 
-/// The thread that writes has ended.
+/// The writer thread has exited.
 #[derive(Debug, thiserror::Error)]
 #[error("the storage of consensus is closed")]
 struct Closed;
 
-/// The files, open.
+/// The open Raft log and state machine files.
 pub struct Storage {
     pub(super) log: LogStore,
     pub(super) state: StateMachine,
@@ -127,24 +123,24 @@ pub struct Storage {
     pub(super) level: Level,
 }
 
-/// Tells when they are closed.
+/// A signal that all files are closed.
 pub(super) struct Closing(mpsc::Receiver<()>);
 
-/// Held by whoever holds a file open.
+/// A guard held for each open file.
 type Alive = mpsc::Sender<()>;
 
 impl Closing {
-    /// Waits until nobody holds the files any more.
+    /// Waits until all files are closed.
     pub async fn wait(mut self) {
         while self.0.recv().await.is_some() {}
     }
 }
 
 impl Storage {
-    /// Opens the files in `folder`, or creates them; each database gets a thread that writes.
+    /// Opens or creates the files in `dir`, with one writer thread per database.
     ///
     /// # Errors
-    /// As [`store::database::Database::open`].
+    /// See [`store::database::Database::open`].
     pub fn open(folder: &Path, fatal: Fatal) -> store::Result<Self> {
         let (alive, closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&folder.join("raft.redb"), alive.clone())?;
@@ -154,7 +150,8 @@ impl Storage {
         }
         let journal = Journal::open(&path, JOURNAL_AREA)?;
         let state = state_disk::StateDisk::open(&folder.join("state.redb"), alive)?;
-        // All that is known came through the journal, and stays there until more takes its place.
+        // All state passes through the journal and stays until it is overwritten, so a used node's
+        // journal is never blank.
         let found = log.find()?;
         let applied = state.checkpoint()?.and_then(|state| state.last);
         let is_used = found.vote.is_some() || found.last.or(applied).is_some();
@@ -165,11 +162,11 @@ impl Storage {
         Self::new(log, worker::Worker::thread(state), fatal, closed)
     }
 
-    /// Opens or creates them on other backends, without threads, for simulations: to write the log
-    /// takes up to `slowest`. In a runtime.
+    /// Opens or creates the storage on custom backends without threads, for simulations. Log writes
+    /// take up to `latency`. Requires a tokio runtime.
     ///
     /// # Errors
-    /// As [`store::database::Database::with_backend`].
+    /// See [`store::database::Database::with_backend`].
     pub fn with_backends(
         [log, journal, state]: [impl StorageBackend; 3],
         slowest: impl Into<Slowest>,
@@ -184,15 +181,15 @@ impl Storage {
         Self::new(log, worker::Worker::inline(state), fatal, closed)
     }
 
-    /// Lets somebody see what is applied.
+    /// Attaches an observer of applied entries.
     #[must_use]
     pub fn watched_by(self, watch: Arc<dyn Watch>) -> Self {
         self.state.watched_by(watch);
         self
     }
 
-    /// Says that the files were restored from a copy: the node may have promised what they do not
-    /// have, and takes no part before `others` have told it.
+    /// Marks the files as restored from a backup. The node may have made promises that they lack,
+    /// so it does not participate until it has consulted the other voters.
     #[must_use]
     pub fn restored(self, others: Others) -> Self {
         Self { restored: Some(others), ..self }
@@ -205,7 +202,7 @@ impl Storage {
         Self { level: level.unwrap_or(self.level), ..self }
     }
 
-    /// The index up to which the state is applied when it is opened.
+    /// Returns the applied index of the opened state.
     pub fn applied(&self) -> u64 {
         *self.state.index().borrow()
     }

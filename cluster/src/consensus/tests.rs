@@ -1,4 +1,4 @@
-//! Nodes that lose their links, their power and their leader.
+//! Raft tests under partitions, power loss and leader failure.
 
 mod world;
 
@@ -21,7 +21,7 @@ fn three_nodes_survive_the_loss_of_their_leader_and_a_cut() {
         let first = world.leader().await.status().leader.unwrap();
         world.kill(first).await;
         assert_eq!(world.ask(client(1), 2, flag(2)).await, Reply::Done);
-        // A retry on the new leader of what the old one did.
+        // Retry on the new leader a request that the old one applied.
         assert_eq!(world.ask(client(1), 1, flag(1)).await, Reply::Done);
         world.start(first).await;
         let second = world.leader().await.status().leader.unwrap();
@@ -52,10 +52,10 @@ fn commands_that_follow_each_other_take_a_round_trip_each() {
             assert_eq!(leader.propose(request, WITHIN).await.unwrap(), Reply::Done);
             times.push(since.elapsed());
         }
-        // All but the first ones, after which it is known what the followers have.
+        // Skip the first few, which establish the followers' positions.
         let slow: Vec<_> = times.iter().skip(4).filter(|t| **t > round_trip * 5 / 4).collect();
         assert!(slow.is_empty(), "{slow:?}");
-        // Who is gone is not taken to be there.
+        // Pipelined heartbeats must not make unreachable followers look alive.
         let (id, others) = (leader.status().leader.unwrap(), [1, 2, 3]);
         world.net.cut_off(id, &others, true);
         sleep(Duration::from_secs(2)).await;
@@ -69,7 +69,7 @@ fn a_leader_that_is_killed_while_it_writes_is_replaced_in_time() {
         simulate(seed, async {
             let world = World::new(seed, 3, 5_000).await;
             let leader = world.leader().await;
-            // One of the others may have the last of these, and the other one not.
+            // The last of these writes may reach only one of the followers.
             let write = |n| {
                 let request = Request { client: client(n), sequence: 1, command: flag(n) };
                 tokio::spawn(leader.proposal(request, WITHIN))
@@ -127,7 +127,7 @@ fn a_new_learner_gets_a_snapshot_and_may_vote_then() {
         let log = world.settle().await;
         assert_eq!(log.settings().flags()["x"].as_str(), "100");
         assert_eq!(new.status().voters.len(), 4);
-        // It starts again from what it got.
+        // The node restarts from the installed snapshot.
         drop((new, leader));
         world.kill(4).await;
         world.start(4).await;
@@ -150,7 +150,7 @@ fn a_single_node_founds_and_starts_again_from_its_files() {
                     sleep(Duration::from_millis(10)).await;
                 }
                 for n in 1..=20u64 {
-                    // Each round repeats half of what the one before did.
+                    // Each round retries half of the previous round's requests.
                     let sequence = round * 10 + n;
                     let request = Request { client: client(1), sequence, command: flag(sequence) };
                     assert_eq!(node.propose(request, WITHIN).await.unwrap(), Reply::Done);
@@ -185,7 +185,7 @@ async fn on_files(net: &MemoryNet, folder: &std::path::Path, id: NodeId) -> Arc<
     Arc::new(node)
 }
 
-/// The way with threads and files, in real time.
+/// Uses real threads, files and time.
 #[test]
 fn three_nodes_on_files_agree_and_start_again() {
     let folder = tempfile::tempdir().unwrap();
@@ -209,7 +209,7 @@ fn three_nodes_on_files_agree_and_start_again() {
                     let nodes = nodes.clone();
                     tokio::spawn(async move {
                         for n in 1..=40 {
-                            // The second round begins with retries of the first.
+                            // The second round starts with retries of the first.
                             let sequence = round * 20 + n;
                             let name = format!("x{nonce}").into();
                             let value = Some(sequence.to_string().into());
@@ -273,7 +273,7 @@ fn a_disk_that_fails_ends_the_node_and_bytes_of_strangers_do_not() {
         assert!(matches!(failed, Err(Error::Stopped | Error::Timeout)), "{failed:?}");
         assert!(told.load(Ordering::Relaxed) > 0, "the process was not told to end");
         assert_eq!(node.status().role, Role::Stopped);
-        // Its files are of use to no other node.
+        // Another node cannot use these files.
         node.abandon().await;
         disks.iter().for_each(SimDisk::power_cut);
         let other = Consensus::start(Options::new(2, Profile::LAN), open(), net.wire(2)).await;
@@ -281,7 +281,7 @@ fn a_disk_that_fails_ends_the_node_and_bytes_of_strangers_do_not() {
     });
 }
 
-/// Nodes are cut off and lose their power while clients ask. Gives how often power was lost.
+/// Injects partitions and power losses while `on` is set. Returns the number of power losses.
 async fn disturb(world: World, mut rng: Rng, on: Arc<AtomicBool>) -> usize {
     let all = [1, 2, 3];
     let mut cuts = 0;
@@ -294,7 +294,7 @@ async fn disturb(world: World, mut rng: Rng, on: Arc<AtomicBool>) -> usize {
             world.net.cut_off(id, &all, false);
         } else {
             world.kill(id).await;
-            // Now and then all lose it.
+            // Occasionally a second node fails too, which loses the quorum.
             let both = rng.chance(0.2);
             if both {
                 world.kill(1 + id % 3).await;
@@ -311,8 +311,8 @@ async fn disturb(world: World, mut rng: Rng, on: Arc<AtomicBool>) -> usize {
     cuts
 }
 
-/// Each client gives its own workload anew as often as it can. An assignment that is done twice
-/// takes an epoch too many; one that is lost, one too few.
+/// Reassigns one workload repeatedly. Each assignment consumes one epoch, so the final epoch
+/// reveals duplicated and lost ones.
 async fn assign(world: World, number: u32, times: u64) {
     let mut expected_epoch = 0;
     for sequence in 1..=times {
@@ -366,8 +366,8 @@ fn the_same_seed_gives_the_same_bytes_on_every_disk() {
     let run = |seed| {
         let mut digests = Vec::new();
         simulate(seed, async {
-            // With disks that take time openraft finds several things to do at a moment, and
-            // tokio draws which comes first, without a seed.
+            // Use instant disks. With latency, several of openraft's futures become ready at once,
+            // and tokio picks among them without a seed.
             let world = World::new(seed, 3, 25).await;
             world.furnish(2).await;
             world.net.weather(0.02, Duration::from_millis(8));

@@ -1,20 +1,21 @@
-//! The types with which openraft is configured.
+//! The openraft type configuration.
 
 use regions::control_log::{Reply, Request};
 use serde::{Deserialize, Serialize};
 
-/// The number of a node; never used again after the node has left.
+/// A node's id, which is never reused after the node leaves.
 pub type NodeId = u64;
 
-/// The data of one log entry: several requests, since the leader waits for its disk once per entry.
+/// The payload of one log entry. It holds several requests, because each entry costs the leader one
+/// disk wait.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Batch(pub Vec<Request>);
 
-/// The replies to a [`Batch`], in its order; none for an entry without requests.
+/// The replies to a [`Batch`], in order. Empty for an entry without requests.
 pub type Replies = Vec<Reply>;
 
 openraft::declare_raft_types!(
-    /// openraft's configuration of types.
+    /// The openraft type configuration.
     pub Types:
         D = Batch,
         R = Replies,
@@ -24,17 +25,15 @@ openraft::declare_raft_types!(
         AsyncRuntime = super::runtime::Runtime,
 );
 
-/// A log entry.
 pub type Entry = openraft::Entry<Types>;
-/// The place of an entry: the term and leader that made it, and its index.
+/// The term, leader and index of an entry.
 pub type LogId = openraft::LogId<NodeId>;
-/// A vote or the leader that was agreed to.
+/// A vote for a candidate, or for an established leader.
 pub type Vote = openraft::Vote<NodeId>;
-/// Who votes and who only learns, as stored with its place in the log.
+/// The voters and learners, with the id of the entry that set them.
 pub type StoredMembership = openraft::StoredMembership<NodeId, openraft::BasicNode>;
-/// The error that openraft gets when the disk fails.
+/// The error reported to openraft on a disk failure.
 pub type StorageError = openraft::StorageError<NodeId>;
-/// What a snapshot is up to.
+/// A snapshot's log position and membership.
 pub type SnapshotMeta = openraft::SnapshotMeta<NodeId, openraft::BasicNode>;
-/// A running Raft.
 pub type Raft = openraft::Raft<Types>;

@@ -1,37 +1,36 @@
-//! How consensus reaches other nodes: bytes there, bytes back. What carries them knows nothing of
-//! Raft.
+//! The transport interface of consensus. It carries opaque request and response bytes and knows
+//! nothing about Raft.
 
 use super::types::NodeId;
 use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
 
-/// A node to be reached.
+/// The destination of a Raft RPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// Its id.
     pub id: NodeId,
-    /// Where it listens, as it was given when it was added.
+    /// The address with which the node was added.
     pub address: String,
 }
 
-/// Why no answer came. Whether the request arrived is unknown.
+/// A failure to get a response. The request may or may not have arrived.
 #[derive(Debug, thiserror::Error)]
 pub enum WireError {
-    /// Nothing came in time.
+    /// The response did not arrive in time.
     #[error("no answer in time")]
     Timeout,
-    /// There is no way to the node; trying again at once is of no use.
+    /// The node is unreachable, so the caller should back off.
     #[error("not reachable: {0}")]
     Unreachable(String),
 }
 
-/// An answer on its way.
+/// The future response to a Raft RPC.
 pub type Answering<'a> = Pin<Box<dyn Future<Output = Result<Vec<u8>, WireError>> + Send + 'a>>;
 
-/// Carries requests to other nodes, whose [`Responder`](super::Responder) answers them.
+/// The client side of Raft RPCs, which the peer's [`RaftHandler`](super::RaftHandler) serves.
 pub trait Wire: Send + Sync + 'static {
-    /// Sends `request` and gives the answer, or an error after `timeout`. Requests may be lost,
-    /// repeated and reordered.
+    /// Sends `request` and returns the response, or an error after `timeout`. Requests may be lost,
+    /// duplicated or reordered.
     fn send<'a>(&'a self, to: &'a Peer, request: Vec<u8>, timeout: Duration) -> Answering<'a>;
 }

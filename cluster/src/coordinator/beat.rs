@@ -1,18 +1,17 @@
-//! What a node tells all others twice a second.
+//! The heartbeat that each node sends to all peers twice per second.
 
 use super::limits::{CAPACITY, WORKLOADS};
 use regions::agreement::Subject;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What a node can bear and what it bears, in one unit, such as events a second.
+/// A node's capacity and load, in one unit such as events per second.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Load {
-    /// What it can bear.
     pub capacity: u64,
-    /// What the workloads that it owns ask of it.
+    /// The load of each workload that the node owns.
     pub demand: BTreeMap<u32, u64>,
-    /// Up to which event it has a checkpoint of a workload, its own or another's.
+    /// The event position of each checkpoint that the node holds, for its own workloads or others.
     pub checkpoints: BTreeMap<u32, u64>,
 }
 
@@ -23,7 +22,7 @@ impl Default for Load {
 }
 
 impl Load {
-    /// No more of it than there can be workloads.
+    /// Truncates the maps to the maximum number of workloads.
     pub(super) fn bounded(mut self) -> Self {
         for map in [&mut self.demand, &mut self.checkpoints] {
             while map.len() > WORKLOADS {
@@ -34,18 +33,17 @@ impl Load {
     }
 }
 
-/// A sign of life, with what the others have to know of a node.
+/// A liveness message with the sender's load and failure report.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Beat {
-    /// How often the node's state was opened.
+    /// Increases each time the node opens its state.
     pub incarnation: u64,
-    /// Grows with each beat of this incarnation.
+    /// Increases with each heartbeat of this incarnation.
     pub number: u64,
-    /// Whether the node wants workloads.
+    /// Whether the node accepts new workloads.
     pub ready: bool,
-    /// What it can bear, and bears.
     pub load: Load,
-    /// Whom it takes for dead: all, again with each beat.
+    /// Every subject that the sender considers dead, repeated in each heartbeat.
     pub dead: BTreeSet<Subject>,
 }
 

@@ -1,21 +1,21 @@
-//! How old the state of entities is that would outlive its owner, as a node says it of itself.
+//! The age of replicated checkpoints, which bounds the entity state lost when an owner fails.
 
 use super::Ownership;
 use serde::{Deserialize, Serialize};
 use std::sync::{MutexGuard, PoisonError};
 use std::time::Duration;
 
-/// Ages of checkpoints, as an operator is shown them.
+/// Checkpoint ages, for operators.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct CheckpointAges {
-    /// Of what other nodes have of the workloads that this one owns: the age of the oldest of
-    /// their newest checkpoints. None while another node lacks one of them, or it owns nothing.
+    /// The age of the stalest replica among this node's workloads, counting each workload's newest
+    /// one. `None` if a workload has no replica or the node owns nothing.
     pub sent_ms: Option<u64>,
-    /// Since this node last was sent a whole checkpoint of a workload of another.
+    /// The time since this node last received a complete checkpoint from a peer.
     pub held_ms: Option<u64>,
 }
 
-/// When, on the node's clock.
+/// Checkpoint times on the node's clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Carried {
     sent: Option<Duration>,
@@ -24,24 +24,24 @@ pub(super) struct Carried {
 
 impl Ownership {
     fn carried(&self) -> MutexGuard<'_, Carried> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.0.carried.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// What other nodes have of all workloads that this one owns is so old now; `None` when one of
-    /// them is nowhere else.
+    /// Records the age of the stalest replica of this node's workloads, or `None` if one has no
+    /// replica.
     pub fn sent(&self, age: Option<Duration>) {
         let now = self.0.clock.now();
         self.carried().sent = age.map(|age| now.saturating_sub(age));
     }
 
-    /// A whole checkpoint of another node's workload has come.
+    /// Records the arrival of a complete checkpoint from a peer.
     pub fn held(&self) {
         let now = self.0.clock.now();
         self.carried().held = Some(now);
     }
 
-    /// How old they are now.
+    /// Returns the current checkpoint ages.
     pub fn checkpoints(&self) -> CheckpointAges {
         let now = self.0.clock.now();
         let carried = *self.carried();

@@ -1,21 +1,20 @@
-//! The clock that leases and silence are measured by.
+//! The clock for leases and failure detection.
 
 use std::time::Duration;
 use tokio::time::Instant;
 
-/// Time since any fixed moment. It has to count the time in which the machine sleeps: an owner that
-/// was suspended must not think that its lease runs still.
+/// A monotonic clock with an arbitrary origin. It must keep counting while the machine is
+/// suspended, or a resumed owner would consider its lease still valid.
 pub trait Clock: Send + Sync + 'static {
-    /// The time now.
     fn now(&self) -> Duration;
 }
 
-/// The runtime's clock, which tests can pause. On Linux it does not count a suspended machine.
+/// The tokio clock, which tests can pause. On Linux it stops while the machine is suspended.
 #[derive(Clone, Copy, Debug)]
 pub struct TokioClock(Instant);
 
 impl TokioClock {
-    /// A clock that starts now.
+    /// Creates a clock whose origin is the current instant.
     pub fn start() -> Self {
         Self(Instant::now())
     }

@@ -1,6 +1,6 @@
-//! What the leader has to see to: workloads and their homes, failover, drains, the way home, and
-//! the balance. All of it is worked out anew from the log and from what was heard; nothing of it is
-//! remembered over a change of the leader.
+//! The leader's placement decisions: workload layout, failover, drains, failback and balancing.
+//! They are recomputed from the control log and the heartbeats, so no state has to survive a leader
+//! change.
 
 use super::Coordinator;
 use super::limits::{BALANCE_EVERY, GATHER, QUIET};
@@ -18,8 +18,8 @@ use std::time::Duration;
 use threat::Text;
 
 impl Coordinator {
-    /// What to ask of the log now, the most urgent alone: the rest is looked at after it. `sure`
-    /// when the node is known to lead, and the log to have all that was answered.
+    /// Returns the commands of the most urgent kind only; the rest is replanned afterwards. Set
+    /// `confirmed` if a quorum has confirmed the leadership and `log` is up to date.
     pub fn duties(&mut self, now: Duration, log: &ControlLog, sure: bool) -> Vec<Command> {
         let plan = self.plan(now, log, &orders::all(log.settings()));
         self.unplaced = plan.unplaced.iter().map(|(n, r)| (*n, r.to_string())).collect();
@@ -46,7 +46,7 @@ impl Coordinator {
         round.moves.iter().map(balancer::Move::command).collect()
     }
 
-    /// What would move if a region had this order, or none.
+    /// Returns the moves that setting or clearing a region's directive would cause.
     pub(crate) fn would_move(
         &self,
         now: Duration,
@@ -70,7 +70,7 @@ impl Coordinator {
         failover::plan(log, &self.situation(now, log, orders), Policy::default())
     }
 
-    /// What is known beside the log.
+    /// Assembles the cluster conditions from heartbeats and directives.
     pub(super) fn situation(
         &self,
         now: Duration,
@@ -92,7 +92,8 @@ impl Coordinator {
                 situation.capacity.insert(id, load.capacity);
             }
             if !self.is_alive(id) {
-                // Agreed to be dead or not: nothing is given to whom this node does not hear.
+                // Assign no work to a node that this one cannot hear, even if no quorum considers
+                // it dead.
                 situation.suspect.insert(id);
             }
             let owns = |n: &u32| log.workloads().all().get(n).is_some_and(|w| w.owner == Some(id));
@@ -104,8 +105,8 @@ impl Coordinator {
                 *known = (*known).max(*position);
             }
         }
-        // Together all workloads ask as much as the smallest node can bear, at least: so what is
-        // idle is shared out evenly, too, and the last node that is left still takes everything.
+        // Give each workload a minimum demand, such that together they fill the smallest node. Idle
+        // workloads then spread evenly, and the last surviving node can still take them all.
         let workloads = log.workloads().all();
         let least = situation.capacity.values().copied().filter(|c| *c > 0).min();
         let share = least.unwrap_or_default() / workloads.len().max(1) as u64;
@@ -121,7 +122,7 @@ impl Coordinator {
         balancer::score(log, &situation, &Latency::default())
     }
 
-    /// What this node takes the others for, and how old its news of them are.
+    /// Returns each peer's liveness and heartbeat age.
     pub(super) fn links(&self, now: Duration) -> BTreeMap<u64, super::Link> {
         let link = |(id, view): (u64, regions::failure_detector::PeerView)| {
             let heard = self.heard.get(&id);

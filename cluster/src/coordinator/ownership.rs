@@ -1,4 +1,4 @@
-//! Who owns what, for those who act or send by it.
+//! Workload ownership and leases, for code that routes events or performs effects.
 
 use super::carried::Carried;
 use super::clock::Clock;
@@ -13,7 +13,7 @@ use std::time::Duration;
 use threat::mutants::{Mutant, is_live};
 use tokio::sync::watch;
 
-/// Who owns what as this node knows it, and for what it may act itself. Cheap to clone.
+/// This node's view of workload ownership, and the leases that it holds. Cheap to clone.
 #[derive(Clone)]
 pub struct Ownership(pub(super) Arc<Shared>);
 
@@ -32,15 +32,15 @@ pub(super) struct Shared {
 struct Kept {
     lease: Lease,
     asked: Option<Duration>,
-    /// Renewals that were acknowledged at these indexes of the log, which are not applied here yet:
-    /// all of them, since one that is always a little behind would else have none that counts.
+    /// Acknowledged renewals, each waiting for this node to apply the leader's log index. All are
+    /// retained, because a node that always lags slightly would otherwise never activate one.
     ahead: VecDeque<(u64, Renewal)>,
-    /// Whether it may act, as was told last.
+    /// Whether the lease was valid at the last notification.
     acts: bool,
 }
 
 impl Ownership {
-    /// Of this node in one of its lives, by this clock.
+    /// Creates the view for one incarnation of node `me`.
     pub fn new(me: u64, incarnation: u64, clock: Arc<dyn Clock>) -> Self {
         Self(Arc::new(Shared {
             me,
@@ -54,21 +54,21 @@ impl Ownership {
         }))
     }
 
-    /// The owner of a shard's workload, if it has one.
+    /// Returns the owner of a shard's workload, if any.
     pub fn of_shard(&self, shard: u32) -> Option<Arc<Owned>> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
         table.owned.get(table.shards.get(&shard)?).cloned()
     }
 
-    /// The workload that a shard is in.
+    /// Returns the workload that contains `shard`.
     pub fn workload_of(&self, shard: u32) -> Option<u32> {
         let table = self.0.table.read().unwrap_or_else(PoisonError::into_inner);
         table.shards.get(&shard).copied()
     }
 
-    /// The epoch under which this node may begin an effect for the workload now; none when it holds
-    /// no lease. To be asked right before each effect.
+    /// Returns the fencing token if this node holds a valid lease on the workload. Call this
+    /// immediately before each effect.
     pub fn acts(&self, workload: u32) -> Option<u64> {
         let now = self.0.clock.now();
         let leases = self.leases();
@@ -76,7 +76,7 @@ impl Ownership {
         kept.lease.may_act(now).then(|| kept.lease.epoch())
     }
 
-    /// All that this node may act for now, with the epoch.
+    /// Returns the epoch of each workload with a valid lease.
     pub fn acting(&self) -> BTreeMap<u32, u64> {
         let mut all = BTreeMap::new();
         self.each_acting(|workload, epoch| {
@@ -85,13 +85,13 @@ impl Ownership {
         all
     }
 
-    /// Tells of each change: of owners, and of what this node may act for. That a lease has lapsed
-    /// is told a little late; [`Self::acts`] knows it at once.
+    /// Subscribes to changes of owners and of this node's leases. Expiry is signaled slightly late;
+    /// [`Self::lease_epoch`] is always current.
     pub fn changes(&self) -> watch::Receiver<u64> {
         self.0.told.subscribe()
     }
 
-    /// Tells of all that this node may act for now, with the epoch, by number.
+    /// Calls `f` with the workload and epoch of each valid lease, in workload order.
     pub fn each_acting(&self, mut tell: impl FnMut(u32, u64)) {
         let now = self.0.clock.now();
         for (workload, kept) in self.leases().iter() {
@@ -111,8 +111,8 @@ impl Ownership {
         self.leases().iter().filter_map(held).collect()
     }
 
-    /// Takes note of what is applied. Gives the leases that are given up by it, which the leader
-    /// has to be told.
+    /// Updates the view from the applied state. Returns the released leases, which the caller must
+    /// report to the leader.
     pub fn learn(&self, log: &ControlLog) -> Vec<(u32, u64)> {
         let me = self.0.me;
         let changed = {
@@ -124,7 +124,7 @@ impl Ownership {
         let mine = |n: &u32, epoch: u64| {
             log.workloads().all().get(n).is_some_and(|w| w.owner == Some(me) && w.epoch == epoch)
         };
-        // Most of the time all stay.
+        // Fast path: usually all leases remain.
         if !leases.iter().all(|(number, kept)| mine(number, kept.lease.epoch())) {
             leases.retain(|number, kept| {
                 let stays = mine(number, kept.lease.epoch());
@@ -155,8 +155,8 @@ impl Ownership {
         given_up
     }
 
-    /// So much is applied: renewals count that were acknowledged by then. Enough for commands that
-    /// say nothing of nodes and owners; [`Self::learn`] does it, too.
+    /// Activates the renewals that were waiting for `applied`. This suffices for commands that
+    /// affect neither nodes nor owners; [`Self::observe`] also does it.
     pub fn caught_up(&self, applied: u64) {
         for kept in self.leases().values_mut() {
             while let Some((_, renewal)) = kept.ahead.pop_front_if(|(index, _)| *index <= applied) {
@@ -165,11 +165,11 @@ impl Ownership {
         }
     }
 
-    /// Renewals that are due, to be sent at once.
+    /// Returns the renewals that are due. Send them immediately.
     pub fn due(&self) -> Vec<Renewal> {
         let now = self.0.clock.now();
         let mut leases = self.leases();
-        // Mostly all of them at once, or none.
+        // Usually either all or none are due.
         let (mut renewals, all) = (Vec::new(), leases.len().min(WORKLOADS));
         for kept in leases.values_mut() {
             let again = kept.asked.is_none_or(|at| now.saturating_sub(at) >= ASK_AGAIN);
@@ -183,9 +183,9 @@ impl Ownership {
         renewals
     }
 
-    /// What the leader said to renewals, having applied the log up to an index. They count once
-    /// this node has applied as much: one that hears the leader's answers and not its entries would
-    /// act on for ever by what was agreed on long ago.
+    /// Handles the leader's decisions, made at log index `at`. They take effect only once this node
+    /// has applied that index. Otherwise a node that receives acknowledgments but no entries could
+    /// act on stale state forever.
     pub fn answered(&self, applied: u64, at: u64, answers: Vec<(Renewal, Answer)>) {
         let current = applied >= at || is_live(Mutant::StaleRenewalsCount);
         let mut leases = self.leases();
@@ -206,7 +206,7 @@ impl Ownership {
         self.notice();
     }
 
-    /// Tells of leases that came or lapsed since the last time.
+    /// Notifies subscribers if any lease became valid or expired since the last call.
     pub fn notice(&self) {
         let now = self.0.clock.now();
         let mut changed = false;
@@ -225,7 +225,7 @@ impl Ownership {
     }
 
     fn leases(&self) -> MutexGuard<'_, BTreeMap<u32, Kept>> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.0.leases.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -236,32 +236,32 @@ impl std::fmt::Debug for Ownership {
     }
 }
 
-/// Refuses what former owners send: to be asked wherever something with an epoch comes in. It
-/// learns from the applied log, too. Cheap to clone.
+/// A shared fence against former owners. Check it wherever a message with an epoch arrives. It also
+/// learns epochs from the control log. Cheap to clone.
 #[derive(Clone, Debug, Default)]
 pub struct Fences(Arc<Mutex<Fence>>);
 
 impl Fences {
-    /// Lets through what the workload's owner under this epoch sends, or not.
+    /// Admits or rejects a message that the workload's owner sent under `epoch`.
     ///
     /// # Errors
-    /// [`Refused`] when a later epoch is known.
+    /// Returns [`FenceError`] if a later epoch is known.
     pub fn admit(&self, workload: u32, epoch: u64) -> Result<(), Refused> {
         self.lock().admit(workload, epoch)
     }
 
-    /// How much was refused.
+    /// Returns the number of rejected messages.
     pub fn refused(&self) -> u64 {
         self.lock().refused()
     }
 
-    /// Takes note of what is applied.
+    /// Updates the epochs from the applied state.
     pub fn learn(&self, log: &Workloads) {
         self.lock().learn(log);
     }
 
     fn lock(&self) -> MutexGuard<'_, Fence> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -285,7 +285,7 @@ mod tests {
         assert_eq!(log.apply(sequence, &request).refusal(), None);
     }
 
-    /// A log in which node 1 owns workload 7.
+    /// Returns a log in which node 1 owns workload 7.
     fn log() -> ControlLog {
         let mut log = ControlLog::default();
         let region = || "eu".into();
@@ -316,7 +316,7 @@ mod tests {
         assert_eq!(ownership.acts(7), Some(1));
     }
 
-    /// A node that is always an entry behind acts all the same.
+    /// A node that always lags by one entry can still act.
     #[test]
     fn a_later_answer_does_not_take_the_place_of_one_that_is_about_to_count() {
         let (mut log, ownership) = (log(), Ownership::new(1, 1, Arc::new(Still)));

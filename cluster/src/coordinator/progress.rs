@@ -11,7 +11,8 @@ use std::time::Duration;
 /// The members that are behind the leader.
 #[derive(Debug, Default)]
 pub(super) struct Progress {
-    /// By id: the last index that the member acknowledged, and since when it has been there.
+    /// The last index that each lagging member acknowledged, and the time since which it is
+    /// unchanged.
     behind: BTreeMap<u64, (u64, Duration)>,
     stalled: BTreeSet<u64>,
 }

@@ -1,23 +1,17 @@
-//! Who owns what, as a node knows it from the log.
+//! The shard routing table, derived from the control log.
 
 use regions::control_log::{ControlLog, Node};
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// A workload with its owner.
+/// A workload's owner and epoch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Owned {
-    /// Which.
     pub workload: u32,
-    /// The owner's id.
     pub node: u64,
-    /// The owner's name.
     pub name: String,
-    /// The owner's region.
     pub region: String,
-    /// Where the owner listens.
     pub address: String,
-    /// Under which epoch it owns it.
     pub epoch: u64,
 }
 
@@ -27,23 +21,22 @@ impl Owned {
     }
 }
 
-/// Who owns what.
+/// The mapping from shards to workloads to owners.
 #[derive(Default)]
 pub(super) struct Table {
-    /// The workload of each shard that has one.
+    /// The workload of each shard.
     pub shards: BTreeMap<u32, u32>,
-    /// All there are.
     workloads: BTreeSet<u32>,
-    /// Those that have an owner.
+    /// The owner of each owned workload.
     pub owned: BTreeMap<u32, Arc<Owned>>,
 }
 
 impl Table {
-    /// Becomes what the log says. What it says already is not made anew: mostly one workload of all
-    /// has another owner.
+    /// Updates the table from the control log. Unchanged entries are reused, because usually only
+    /// one owner changes.
     pub fn follow(&mut self, log: &ControlLog) {
         let (nodes, all) = (log.nodes().present(), log.workloads().all());
-        // A workload keeps its shards for its life.
+        // A workload's shards never change.
         if !self.workloads.iter().eq(all.keys()) {
             self.workloads = all.keys().copied().collect();
             self.shards.clear();
@@ -52,7 +45,7 @@ impl Table {
             }
             self.owned.retain(|number, _| all.contains_key(number));
         }
-        // Names are compared once for each owner: all of its workloads have the same.
+        // Compare the strings only once per owner, since all its workloads share them.
         let mut named: Vec<u64> = Vec::with_capacity(nodes.len());
         for (number, workload) in all {
             let owner = workload.owner.and_then(|id| Some((id, nodes.get(&id)?)));
@@ -82,10 +75,10 @@ impl Table {
         }
     }
 
-    /// Whether the log says the same. Asked ten times a second.
+    /// Returns whether the table matches the control log. Called ten times per second.
     pub fn is_of(&self, log: &ControlLog) -> bool {
         let (nodes, all) = (log.nodes().present(), log.workloads().all());
-        // Names are told apart once for each owner: all of its workloads have the same.
+        // Compare the strings only once per owner, since all its workloads share them.
         let mut named: Vec<u64> = Vec::with_capacity(nodes.len());
         let mut owned = self.owned.iter();
         for (number, workload) in all {

@@ -1,4 +1,4 @@
-//! What an operator is shown of regions, as one node sees them.
+//! One node's placement status, for operators.
 
 use super::{CheckpointAges, Coordinator, Ownership};
 use regions::balancer::Score;
@@ -10,59 +10,49 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// A lease that a node holds.
+/// The status of a lease that a node holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Held {
-    /// Under which epoch it may act.
     pub epoch: u64,
-    /// For how long it may still begin something.
+    /// The remaining validity.
     pub left_ms: u64,
 }
 
-/// What a node knows of another.
+/// A node's view of one peer's liveness.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Link {
-    /// What it takes it for.
     pub state: State,
-    /// How long ago it last heard of it; none if never.
+    /// The age of the last heartbeat, or `None` if there was none.
     pub heard_ms: Option<u64>,
-    /// The suspicion.
     pub phi: f64,
-    /// Whether it wants workloads.
+    /// Whether the peer is alive and accepts new workloads.
     pub ready: bool,
 }
 
-/// A workload as the control log has it.
+/// A workload as recorded in the control log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WorkloadView {
-    /// How many shards it has.
+    /// Number of shards.
     pub shards: u32,
-    /// Its home.
     pub home: String,
-    /// Where it goes when its home fails.
     pub failover: String,
-    /// Who owns it.
     pub owner: Option<u64>,
-    /// Since when.
+    /// The epoch of the current assignment.
     pub epoch: u64,
 }
 
-/// One workload's move.
+/// A planned move of one workload.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Move {
-    /// Which.
     pub workload: u32,
-    /// Its owner.
     pub from: Option<u64>,
-    /// Its new owner.
     pub to: u64,
-    /// Why.
     pub reason: String,
-    /// Percent of what the new owner can bear that it would bear then.
+    /// The new owner's resulting utilization, in percent.
     pub fill: u64,
-    /// By how many events the checkpoint in the new region is behind.
+    /// Number of events by which the new region's checkpoint lags.
     pub behind: u64,
-    /// The region that becomes its failover region, when it has to go to another than its own two.
+    /// The new failover region, if the workload leaves both of its regions.
     pub failover: Option<String>,
 }
 
@@ -80,39 +70,37 @@ impl From<&Step> for Move {
     }
 }
 
-/// What would move.
+/// The moves that a directive would cause.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Moves {
-    /// By workload.
     pub steps: Vec<Move>,
-    /// Workloads that should move and have nowhere to go, with the reason.
+    /// Workloads that should move but fit nowhere, with the reason.
     pub unplaced: BTreeMap<u32, String>,
 }
 
-/// Regions, workloads and leases as one node sees them.
+/// One node's view of regions, workloads and leases.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct View {
-    /// The node.
+    /// The reporting node.
     pub node: u64,
-    /// Up to where it has applied the log.
+    /// The last applied log index.
     pub applied: u64,
-    /// Whether it leads, as far as it knows.
+    /// Whether the node believes that it is the leader.
     pub leads: bool,
-    /// The leases that it holds, by workload.
+    /// The node's valid leases, by workload.
     pub leases: BTreeMap<u32, Held>,
-    /// What it knows of the others, by id.
+    /// The liveness of its peers, by id.
     pub links: BTreeMap<u64, Link>,
-    /// Who counts as failed by the reports that it has.
+    /// The subjects that it considers failed.
     pub failed: Vec<String>,
-    /// Orders of people, by region.
+    /// Operator directives, by region.
     pub orders: BTreeMap<String, Order>,
-    /// All workloads.
     pub workloads: BTreeMap<u32, WorkloadView>,
-    /// How evenly all is borne.
+    /// The balance score.
     pub balance: Score,
-    /// How old the state of entities is that would outlive its owner.
+    /// The ages of replicated checkpoints.
     pub checkpoints: CheckpointAges,
-    /// On the leader: workloads that should move and have nowhere to go, with the reason.
+    /// Workloads that should move but fit nowhere, with the reason. Leader only.
     pub unplaced: BTreeMap<u32, String>,
 }
 

@@ -1,4 +1,4 @@
-//! A cluster's own certificate authority: it makes the certificates of nodes and operators.
+//! The cluster's certificate authority, which issues node and operator certificates.
 
 use super::error::Error;
 use super::identity::Identity;
@@ -9,21 +9,20 @@ use rcgen::{
 };
 use std::time::{Duration, SystemTime};
 
-/// How long an authority is valid: it is the trust anchor, and is replaced by rotation.
+/// The lifetime of an authority. It is the trust anchor and is replaced by rotation.
 pub const AUTHORITY_LIFE: Duration = Duration::from_secs(10 * 365 * 24 * 3600);
 
-/// How long a certificate is valid by default.
+/// The default lifetime of a certificate.
 pub const CERTIFICATE_LIFE: Duration = Duration::from_secs(90 * 24 * 3600);
 
-/// A certificate is believed from so long before it was made: clocks differ.
+/// Certificates are backdated by this much to tolerate clock skew.
 const CLOCKS_DIFFER: Duration = Duration::from_secs(3600);
 
-/// A certificate and its key, as PEM.
+/// A certificate and its private key, as PEM.
 #[derive(Clone)]
 pub struct Made {
-    /// The certificate.
     pub certificate: String,
-    /// Its private key, PKCS#8.
+    /// The private key in PKCS#8.
     pub key: String,
 }
 
@@ -37,7 +36,8 @@ fn bad(e: &rcgen::Error) -> Error {
     Error::Certificate(e.to_string())
 }
 
-/// For people; what counts is the name of [`Identity`].
+/// Builds the subject name, which is informational. Only the [`Identity`] URI is used for
+/// authentication.
 fn subject(cluster: &str) -> DistinguishedName {
     let mut name = DistinguishedName::new();
     name.push(DnType::OrganizationName, "watchfire");
@@ -45,8 +45,8 @@ fn subject(cluster: &str) -> DistinguishedName {
     name
 }
 
-/// What an authority's certificate says; the same each time, so that its key alone is needed to
-/// issue. The key's hash tells one authority of a cluster from the next.
+/// Builds the authority's parameters. They are reproducible, so issuing needs only its key. The key
+/// identifier distinguishes successive authorities of a cluster.
 fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
     let mut params = CertificateParams::default();
     params.distinguished_name = subject(cluster);
@@ -57,10 +57,10 @@ fn authority_params(cluster: &str, now: SystemTime) -> CertificateParams {
     params
 }
 
-/// Makes an authority for a cluster.
+/// Creates a self-signed authority for a cluster.
 ///
 /// # Errors
-/// [`Error::Name`] when the cluster's name cannot be in a certificate, [`Error::Certificate`].
+/// Returns [`Error::Name`] for an invalid cluster name, or [`Error::Certificate`].
 pub fn found(cluster: &str, now: SystemTime) -> Result<Made, Error> {
     Identity::operator(cluster, "any")?;
     let key = KeyPair::generate().map_err(|e| bad(&e))?;
@@ -68,10 +68,10 @@ pub fn found(cluster: &str, now: SystemTime) -> Result<Made, Error> {
     Ok(Made { certificate: certificate.pem(), key: key.serialize_pem() })
 }
 
-/// Issues a certificate for `identity`, valid for `life` from now, signed with the authority's key.
+/// Generates a key and issues a certificate for `identity` that is valid for `lifetime` from `now`.
 ///
 /// # Errors
-/// [`Error::Key`] when the key is none, [`Error::Certificate`].
+/// Returns [`Error::Key`] for an invalid authority key, or [`Error::Certificate`].
 pub fn issue(
     authority_key: &str,
     identity: &Identity,
@@ -83,11 +83,11 @@ pub fn issue(
     Ok(Made { certificate, key: key.serialize_pem() })
 }
 
-/// A key that was made here, and what others may know of it.
+/// A locally generated key pair.
 pub struct Pair {
-    /// The private key, PKCS#8 as PEM.
+    /// The private key, as PKCS#8 PEM.
     pub key: String,
-    /// The public key: a point of P-256, not compressed.
+    /// The public key, as an uncompressed P-256 point.
     pub public_key: Vec<u8>,
 }
 
@@ -97,20 +97,20 @@ impl std::fmt::Debug for Pair {
     }
 }
 
-/// Makes a key for somebody whose certificate is made elsewhere.
+/// Generates a key pair whose certificate will be issued elsewhere.
 ///
 /// # Errors
-/// [`Error::Certificate`] when the host gives no randomness.
+/// Returns [`Error::Certificate`] if the host provides no randomness.
 pub fn pair() -> Result<Pair, Error> {
     let key = KeyPair::generate().map_err(|e| bad(&e))?;
     Ok(Pair { key: key.serialize_pem(), public_key: key.public_key_raw().to_vec() })
 }
 
-/// Bytes of a point of P-256, not compressed (SEC 1, section 2.3.3), and the first of them.
+/// The length and first byte of an uncompressed P-256 point (SEC 1, section 2.3.3).
 const POINT: (usize, u8) = (65, 4);
 
-/// Refuses what cannot be a public key. A point that is not on the curve gets a certificate that is
-/// of no use.
+/// Checks the encoding of a public key. A point that is not on the curve passes, but yields a
+/// useless certificate.
 pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
     if bytes.len() == POINT.0 && bytes.first() == Some(&POINT.1) {
         Ok(())
@@ -119,7 +119,7 @@ pub(super) fn check_public_key(bytes: &[u8]) -> Result<(), Error> {
     }
 }
 
-/// The public key of somebody else.
+/// A public key without its private key.
 struct Public<'a>(&'a [u8]);
 
 impl PublicKeyData for Public<'_> {
@@ -132,10 +132,10 @@ impl PublicKeyData for Public<'_> {
     }
 }
 
-/// A certificate for the public key of somebody else, PEM; else as [`issue`].
+/// Like [`issue`], but certifies an existing public key and returns only the PEM certificate.
 ///
 /// # Errors
-/// As [`issue`]; [`Error::Key`] also for a public key that is none.
+/// See [`issue`]. Also returns [`Error::Key`] for a malformed public key.
 pub fn sign(
     authority_key: &str,
     identity: &Identity,
@@ -146,7 +146,7 @@ pub fn sign(
     certify(authority_key, identity, &Public(public_key), valid)
 }
 
-/// A certificate of who invites nodes, under this DNS name and no other.
+/// Issues the server certificate of an inviter, valid only for this DNS name.
 pub(super) fn issue_inviter(
     authority_key: &str,
     cluster: &str,
@@ -186,7 +186,7 @@ fn issuer(
     Ok(Issuer::new(authority_params(cluster, now), authority))
 }
 
-/// What certificates of an authority have in common.
+/// Builds the parameters common to all leaf certificates.
 fn params(
     cluster: &str,
     dns_name: &str,

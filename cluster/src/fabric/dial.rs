@@ -1,4 +1,4 @@
-//! The client side: connections are opened when there is a request, and again after they fail.
+//! The client side of the transport. Connections are opened on demand and reopened after failures.
 
 use super::error::Error;
 use super::frame::{self, ANSWER, Frame};
@@ -26,14 +26,14 @@ use tokio::sync::{mpsc, oneshot};
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep_until, timeout};
 
-/// How long bytes are held back on their way to a region, to see on one machine what several
-/// datacenters would do. Half of it each way makes a round trip.
+/// Artificial latency toward a region, for emulating several datacenters on one machine. Both sides
+/// apply it, so a round trip takes twice as long.
 pub trait Delay: Send + Sync + 'static {
-    /// The time one way to a node of this region.
+    /// Returns the one-way delay to a node in `region`.
     fn to(&self, region: &str) -> Duration;
 }
 
-/// What all connections of a node need.
+/// State shared by all connections of a node.
 pub(super) struct Shared {
     node: AtomicU64,
     credentials: RwLock<Arc<dyn Secured>>,
@@ -48,7 +48,7 @@ impl Shared {
     }
 
     pub(super) fn credentials(&self) -> Arc<dyn Secured> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         Arc::clone(&self.credentials.read().unwrap_or_else(PoisonError::into_inner))
     }
 
@@ -62,30 +62,29 @@ impl Shared {
     }
 }
 
-/// The client with which a node or an operator sends requests to nodes. Dropping it ends its
-/// connections.
+/// The RPC client of a node or operator. Dropping it closes its connections.
 pub struct Fabric {
     shared: Arc<Shared>,
     links: Mutex<Links>,
 }
 
 struct Links {
-    /// With when they were last used.
+    /// The request queue of each link, with the time of its last use.
     queues: BTreeMap<(String, Lane), (mpsc::Sender<Asked>, Instant)>,
     tasks: JoinSet<()>,
     rng: Rng,
 }
 
-/// A request and who waits for its answer.
+/// A queued request and the channel for its response.
 struct Asked {
     body: Vec<u8>,
-    /// The node that should answer; 0 for any.
+    /// The expected node id, or 0 for any.
     expected: u64,
     tell: oneshot::Sender<Result<Vec<u8>, Error>>,
 }
 
 impl Fabric {
-    /// A fabric of this side's credentials. `seed` draws the jitter of pauses.
+    /// Creates a client with these credentials. `seed` drives the reconnect jitter.
     pub fn new(
         credentials: Credentials,
         transport: Arc<dyn Transport>,
@@ -95,7 +94,7 @@ impl Fabric {
         Self::of(Arc::new(credentials), transport, delay, seed)
     }
 
-    /// A fabric whose connections are secured in another way than by TLS, or not at all.
+    /// Creates a client that authenticates without TLS, or not at all.
     #[cfg(any(test, feature = "sim"))]
     pub fn secured_by(
         secured: Arc<dyn Secured>,
@@ -120,7 +119,7 @@ impl Fabric {
         Self { shared: Arc::new(shared), links: Mutex::new(links) }
     }
 
-    /// Sets the id of this node. Connections that announced another one are opened again.
+    /// Sets this node's id. Connections that announced another id are reopened.
     pub fn is_node(&self, id: u64) {
         if self.shared.node.swap(id, Ordering::Relaxed) != id {
             let mut links = lock(&self.links);
@@ -128,8 +127,8 @@ impl Fabric {
         }
     }
 
-    /// Sets the judge that decides which peers are accepted, as clients and as servers; only the
-    /// first one counts. Without a judge any valid certificate is accepted, as it is for operators.
+    /// Sets the authorizer for both inbound and outbound peers. Only the first call has an effect.
+    /// Without one, any valid certificate is accepted, which is how operators run.
     pub fn judged_by(&self, judge: Box<dyn Judge>) {
         let _ = self.shared.judge.set(judge);
     }
@@ -140,20 +139,21 @@ impl Fabric {
         *held = Arc::new(credentials);
     }
 
-    /// Who this side is.
+    /// Returns the local identity.
     pub fn identity(&self) -> Identity {
         self.shared.credentials().identity().clone()
     }
 
-    /// From when until when others believe this side; nothing if that has no end.
+    /// Returns the validity period of the local certificate, or `None` if it does not expire.
     pub fn valid(&self) -> Option<Range<SystemTime>> {
         self.shared.credentials().valid().cloned()
     }
 
-    /// Sends a request to node `expected` (0: any node) at an address, and returns its answer.
+    /// Sends a request to node `expected` (0 for any) at `address` and returns the response.
     ///
     /// # Errors
-    /// Any [`Error`]. After [`Error::Timeout`] and connection errors the outcome is unknown.
+    /// Returns any [`Error`]. After [`Error::Timeout`] or a connection error, the outcome is
+    /// unknown.
     pub fn ask<'a>(
         &'a self,
         address: &'a str,
@@ -187,7 +187,8 @@ impl Fabric {
             return Ok(queue.clone());
         }
         if links.queues.len() >= LINKS {
-            // Nodes move: links to where they were must not add up. They end with their queues.
+            // Drop idle links, so that stale addresses do not accumulate. Their tasks end with
+            // their queues.
             links.queues.retain(|_, (_, used)| now.duration_since(*used) < IDLE);
             while links.tasks.try_join_next().is_some() {}
         }
@@ -209,7 +210,7 @@ impl std::fmt::Debug for Fabric {
     }
 }
 
-/// The way to one address on one lane.
+/// The connection task for one address and lane.
 struct Link {
     shared: Arc<Shared>,
     address: String,
@@ -248,7 +249,8 @@ impl Link {
         Ok((stream, Caller { identity, node: said.node, lane: self.lane }))
     }
 
-    /// Asks and hands out answers until the connection ends; who waits then learns of it.
+    /// Sends requests and routes responses until the connection ends, then fails the pending
+    /// requests.
     async fn converse(
         &self,
         stream: BoxStream,
@@ -268,7 +270,8 @@ impl Link {
             if let Some(Asked { body, expected, tell }) = next.take() {
                 if expected != 0 && expected != caller.node {
                     let _ = tell.send(Err(Error::OtherNode { found: caller.node, expected }));
-                    // Who answered may have gone without a word, and another one be there since.
+                    // The peer may have vanished silently and been replaced, so reconnect if the
+                    // connection is stale.
                     if last.elapsed() > SILENCE {
                         break;
                     }
@@ -283,7 +286,7 @@ impl Link {
                 }
             }
             tokio::select! {
-                // The end of the connection first, which a busy queue must not hide.
+                // Check for a closed connection first, so that a busy queue cannot hide it.
                 biased;
                 _ = tasks.join_next() => break,
                 () = &mut look => {
@@ -304,7 +307,7 @@ impl Link {
     }
 }
 
-/// Refuses what is asked until the pause is over.
+/// Fails all requests until the reconnect backoff ends.
 async fn refuse(queue: &mut mpsc::Receiver<Asked>, until: Instant, reason: &str) {
     loop {
         tokio::select! {
@@ -318,11 +321,11 @@ async fn refuse(queue: &mut mpsc::Receiver<Asked>, until: Instant, reason: &str)
     }
 }
 
-/// Who waits for which answer.
+/// The pending requests of one connection, by frame number.
 #[derive(Default)]
 struct Waiting {
     tells: BTreeMap<u64, oneshot::Sender<Result<Vec<u8>, Error>>>,
-    /// Since when something is asked and nothing came.
+    /// The time since which requests have been pending without any response.
     silent: Option<Instant>,
 }
 
@@ -338,7 +341,8 @@ impl Waiting {
         tell
     }
 
-    /// When nothing will have come for too long, at the earliest. Forgets those that gave up.
+    /// Returns the earliest time at which the connection counts as dead, and drops abandoned
+    /// requests.
     fn silent_at(&mut self, now: Instant) -> Instant {
         self.tells.retain(|_, tell| !tell.is_closed());
         self.silent.unwrap_or(now) + SILENCE
@@ -351,13 +355,13 @@ impl Waiting {
     }
 }
 
-/// Hands out answers until the connection ends or says something that is none.
+/// Routes responses until the connection ends or delivers a frame that is not a response.
 async fn hand_out(mut reading: ReadHalf<BoxStream>, waiting: Arc<Mutex<Waiting>>) {
     while let Ok(Some(Frame { number, body })) = frame::read(&mut reading, FRAME_BYTES).await {
         if number & ANSWER == 0 {
             return;
         }
-        // Who asked may have given up.
+        // The caller may have given up.
         if let Some(tell) = lock(&waiting).take(number & !ANSWER) {
             let _ = tell.send(Ok(body));
         }

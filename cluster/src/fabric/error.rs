@@ -1,86 +1,79 @@
-//! What can go wrong on a link.
+//! Transport errors.
 
 use rustls::{AlertDescription, CertificateError};
 use std::io;
 
-/// What can go wrong on a link.
+/// The error of a transport operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Not a name of a node or operator.
+    /// The text is not a valid node or operator identity.
     #[error(
         "{0:?} is not a name of a node or operator: spiffe://CLUSTER/node/REGION/NAME, or \
              spiffe://CLUSTER/operator/NAME, of lower-case letters, digits and hyphens"
     )]
     Name(String),
-    /// A certificate that cannot be used.
+    /// The certificate is unusable.
     #[error("certificate: {0}")]
     Certificate(String),
-    /// A key that cannot be used.
+    /// The key is unusable.
     #[error("key: {0}")]
     Key(String),
-    /// TLS did not come about.
+    /// The TLS setup or handshake failed.
     #[error("tls: {}", words(.0))]
     Tls(#[from] rustls::Error),
-    /// The other side is of another cluster.
+    /// The peer belongs to another cluster.
     #[error("{found} is not of cluster {expected}")]
     OtherCluster {
-        /// Who it is.
         found: String,
-        /// The cluster of this node.
         expected: String,
     },
-    /// An operator on a lane that is for nodes.
+    /// An operator used a lane that is reserved for nodes.
     #[error("{0} is not a node, and only nodes may use this lane")]
     NotANode(String),
-    /// Another node answers than was asked for.
+    /// The node at the address has an unexpected id.
     #[error("node {found} answers where node {expected} should")]
     OtherNode {
-        /// Who answers.
         found: u64,
-        /// Who was asked for.
         expected: u64,
     },
-    /// The other side takes no word of this one.
+    /// The peer rejected this side.
     #[error("refused by the other side: {0}")]
     Refused(String),
-    /// Who answers is not whom it says, or is barred.
+    /// This side rejected the peer, which is barred or claims a false id.
     #[error("what answers there is not listened to: {0}")]
     NotBelieved(String),
-    /// Speaks another version of the protocol.
+    /// The peer uses another protocol version.
     #[error("the other side uses version {found} of the protocol, this node {expected}")]
     Protocol {
-        /// Its version.
         found: u16,
-        /// This node's.
         expected: u16,
     },
-    /// A frame over its limit. Nothing was allocated for it.
+    /// A frame exceeds the limit. No memory was allocated for it.
     #[error("a frame of {found} bytes is over the limit of {limit}")]
     TooLarge {
-        /// Its bytes, as it says.
+        /// The declared length.
         found: usize,
-        /// The limit.
         limit: usize,
     },
-    /// Bytes that are no message.
+    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] threat::codec::Error),
-    /// The connection ended or failed.
+    /// The connection closed or failed.
     #[error("connection: {0}")]
     Io(io::Error),
-    /// It took too long.
+    /// The operation timed out.
     #[error("no answer in time")]
     Timeout,
-    /// There is no connection at the moment, for the reason of the last try.
+    /// There is no connection. The text is the error of the last attempt.
     #[error("not connected: {0}")]
     NotConnected(String),
-    /// More requests wait than may.
+    /// The limit on concurrent links is reached.
     #[error("too many pending requests: the limit is {0}")]
     Full(usize),
 }
 
 impl From<io::Error> for Error {
-    /// What ends a handshake comes as an error of the connection.
+    /// Unwraps TLS handshake failures, which arrive as I/O errors.
     fn from(error: io::Error) -> Self {
         let tls = error.get_ref().and_then(|inner| inner.downcast_ref::<rustls::Error>());
         tls.cloned().map_or_else(|| Self::Io(error), Self::Tls)
@@ -88,7 +81,7 @@ impl From<io::Error> for Error {
 }
 
 impl Error {
-    /// Whether a certificate is to blame, of either side.
+    /// Returns whether either side's certificate caused the error.
     pub(super) const fn is_of_a_certificate(&self) -> bool {
         use rustls::Error::{AlertReceived, InvalidCertificate};
         matches!(
@@ -98,11 +91,12 @@ impl Error {
     }
 }
 
-/// What is wrong with certificates in words that say what to do; the rest as rustls says it.
+/// Describes certificate errors with advice on fixing them, and other errors in the words of
+/// rustls.
 fn words(error: &rustls::Error) -> String {
     let told = match error {
         rustls::Error::InvalidCertificate(wrong) => match wrong {
-            // An authority that was made anew under the same name signs otherwise.
+            // A recreated authority with the same name fails as a bad signature.
             CertificateError::UnknownIssuer | CertificateError::BadSignature => {
                 "the other side's certificate is signed by an authority that this side does not \
                  trust: compare ca.pem on both, and which ca.key it was issued with"

@@ -1,23 +1,22 @@
-//! Frames: four bytes of length, then as many bytes; the length is checked before there is room.
+//! Length-prefixed frames. The four-byte length is checked before any memory is allocated.
 
 use super::error::Error;
 use std::io;
 use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 
-/// What a frame of an established connection is: a number that pairs request and answer, and the
-/// rest. The number of an answer has [`ANSWER`] set.
+/// A frame on an established connection. `number` pairs a request with its response, in which
+/// [`RESPONSE_BIT`] is set.
 pub(super) struct Frame {
     pub number: u64,
     pub body: Vec<u8>,
 }
 
-/// Marks an answer.
 pub(super) const ANSWER: u64 = 1 << 63;
 
-/// Bytes before the body of a [`Frame`].
+/// Size of the number that precedes the body of a [`Frame`].
 const NUMBER: usize = 8;
 
-/// Reads a frame of at most `limit` bytes; nothing at the end of the stream.
+/// Reads a frame of at most `limit` bytes. Returns `None` at the end of the stream.
 pub(super) async fn read_bytes(
     from: &mut (impl AsyncRead + Unpin),
     limit: usize,
@@ -26,7 +25,7 @@ pub(super) async fn read_bytes(
     Ok(Some(read_rest(from, length).await?))
 }
 
-/// Reads so many bytes, into room that is not zeroed before: frames of events are large.
+/// Reads exactly `length` bytes without zeroing the buffer first, because event frames are large.
 async fn read_rest(from: &mut (impl AsyncRead + Unpin), length: usize) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::with_capacity(length);
     let mut rest = from.take(length as u64);
@@ -38,13 +37,13 @@ async fn read_rest(from: &mut (impl AsyncRead + Unpin), length: usize) -> io::Re
     Ok(bytes)
 }
 
-/// Reads the length of a frame, before there is room for it.
+/// Reads and validates a frame's length.
 async fn read_length(
     from: &mut (impl AsyncRead + Unpin),
     limit: usize,
 ) -> Result<Option<usize>, Error> {
     let mut length = [0; 4];
-    // An end within the length or the frame is an error, one before it is not.
+    // The stream may end only between frames.
     if from.read(&mut length[..1]).await? == 0 {
         return Ok(None);
     }
@@ -53,7 +52,7 @@ async fn read_length(
     if length > limit { Err(Error::TooLarge { found: length, limit }) } else { Ok(Some(length)) }
 }
 
-/// Writes a frame; the caller flushes.
+/// Writes a frame without flushing.
 pub(super) async fn write_bytes(
     to: &mut (impl AsyncWrite + Unpin),
     bytes: &[u8],
@@ -80,7 +79,7 @@ pub(super) async fn read(
     Ok(Some(Frame { number: u64::from_le_bytes(number), body }))
 }
 
-/// Writes a [`Frame`]; the caller flushes.
+/// Writes a [`Frame`] without flushing.
 pub(super) async fn write(
     to: &mut (impl AsyncWrite + Unpin),
     frame: &Frame,
@@ -93,7 +92,7 @@ pub(super) async fn write(
     Ok(to.write_all(&frame.body).await?)
 }
 
-/// Refuses a body that makes a frame over the limit, before it is sent.
+/// Checks that `body` fits in a frame of `limit` bytes.
 pub(super) fn check_body(body: &[u8], limit: usize) -> Result<(), Error> {
     check(NUMBER + body.len(), limit)
 }

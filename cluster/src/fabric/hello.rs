@@ -1,4 +1,4 @@
-//! The greeting: the first frame of each side, after TLS.
+//! The hello exchange: the first frame that each side sends after the TLS handshake.
 
 use super::error::Error;
 use super::frame;
@@ -11,40 +11,39 @@ use serde::{Deserialize, Serialize};
 use threat::codec;
 use tokio::io::AsyncWriteExt;
 
-/// The version of the protocol. A node refuses another: while nodes are upgraded one after the
-/// other, a new version has to speak the old one too.
+/// The protocol version. Nodes reject any other, so for rolling upgrades a new release must also
+/// support the old one.
 const PROTOCOL: u16 = 1;
 
-/// The format of a greeting.
+/// The format tag of a hello.
 const FORMAT: u8 = 1;
 
-/// The format of a refusal in the place of a greeting: a text.
+/// The format tag of a rejection text sent instead of a hello.
 const REFUSAL: u8 = 2;
 
-/// Bytes of a refusal's text: with its frame it is within a greeting's limit.
+/// Maximum length of a rejection text, so that it fits within the hello limit.
 const REFUSAL_BYTES: usize = HELLO_BYTES - 64;
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct Hello {
     protocol: u16,
     pub lane: Lane,
-    /// The node's id in the cluster, 0 for one that has none yet and for operators.
+    /// The node id, or 0 for operators and for nodes without an id.
     pub node: u64,
 }
 
-/// Who is on the other side of a connection.
+/// The authenticated peer of a connection.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
-    /// What its certificate says.
+    /// The identity from its certificate.
     pub identity: Identity,
-    /// Its id in the cluster, as it says; 0 for none.
+    /// The node id that it claims, or 0 for none.
     pub node: u64,
-    /// What the connection is for.
     pub lane: Lane,
 }
 
 impl Caller {
-    /// Its region, if it is a node.
+    /// Returns the peer's region if it is a node.
     pub fn region(&self) -> Option<&str> {
         match &self.identity.who {
             Who::Node { region, .. } => Some(region),
@@ -52,11 +51,11 @@ impl Caller {
         }
     }
 
-    /// Refuses what the operator's role does not permit. Nodes have no role: their permissions are
-    /// checked with each request.
+    /// Checks that an operator's role grants `permission`. Nodes have no role and always pass;
+    /// their requests are checked individually.
     ///
     /// # Errors
-    /// Why, in words.
+    /// Returns a message that names the missing permission.
     pub fn may(&self, permission: Permission) -> Result<(), String> {
         match &self.identity.who {
             Who::Operator { name, role } if !role.may(permission) => {
@@ -66,7 +65,7 @@ impl Caller {
         }
     }
 
-    /// The name under which changes are recorded, if it is an operator.
+    /// Returns the operator name under which changes are recorded, or `None` for a node.
     pub fn operator(&self) -> Option<&str> {
         match &self.identity.who {
             Who::Operator { name, .. } => Some(name),
@@ -75,14 +74,15 @@ impl Caller {
     }
 }
 
-/// Says whose word is not to be taken, though its certificate is good.
+/// A policy that rejects peers that have a valid certificate but are barred or claim another node's
+/// id.
 pub trait Judge: Send + Sync + 'static {
-    /// Why nothing of the other side is decoded, if so. It is asked at the greeting and again for
-    /// each request, so that what is agreed on meanwhile counts at once.
+    /// Returns the reason for rejecting the peer, if any. It is called for the hello and again for
+    /// each request, so that committed changes apply immediately.
     fn refuses(&self, other: &Caller) -> Option<String>;
 }
 
-/// Writes in the place of a greeting why there is none.
+/// Sends a rejection instead of a hello.
 pub(super) async fn refuse(to: &mut impl Stream, reason: &str) -> Result<(), Error> {
     let mut end = reason.len().min(REFUSAL_BYTES);
     while !reason.is_char_boundary(end) {
@@ -92,14 +92,14 @@ pub(super) async fn refuse(to: &mut impl Stream, reason: &str) -> Result<(), Err
     Ok(to.flush().await?)
 }
 
-/// Writes this side's greeting.
+/// Sends the local hello.
 pub(super) async fn say(to: &mut impl Stream, lane: Lane, node: u64) -> Result<(), Error> {
     let hello = codec::encode(FORMAT, &Hello { protocol: PROTOCOL, lane, node })?;
     frame::write_bytes(to, &hello, HELLO_BYTES).await?;
     Ok(to.flush().await?)
 }
 
-/// Reads the other side's greeting, or why it gives none.
+/// Receives the peer's hello or rejection.
 pub(super) async fn hear(from: &mut impl Stream) -> Result<Hello, Error> {
     let ended = || Error::Io(std::io::ErrorKind::UnexpectedEof.into());
     let bytes = frame::read_bytes(from, HELLO_BYTES).await?.ok_or_else(ended)?;

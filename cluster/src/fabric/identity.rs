@@ -1,7 +1,9 @@
-//! Who a certificate is of: a name of the form
-//! `spiffe://CLUSTER/node/REGION/NAME`, `spiffe://CLUSTER/operator/NAME` for an administrator, or
-//! `spiffe://CLUSTER/operator/NAME/ROLE`, after
-//! [SPIFFE](https://spiffe.io/docs/latest/spiffe-specs/spiffe-id/).
+//! Certificate identities, as [SPIFFE](https://spiffe.io/docs/latest/spiffe-specs/spiffe-id/)-style
+//! URIs:
+//!
+//! - `spiffe://CLUSTER/node/REGION/NAME` for a node;
+//! - `spiffe://CLUSTER/operator/NAME` for an administrator;
+//! - `spiffe://CLUSTER/operator/NAME/ROLE` for any other operator.
 
 use super::error::Error;
 use regions::roles::Role;
@@ -9,63 +11,59 @@ use rustls::pki_types::CertificateDer;
 use std::fmt;
 use std::str::FromStr;
 
-/// Bytes of each part of a name: they are labels of DNS names.
+/// Maximum length of each URI segment, which is that of a DNS label.
 const PART_BYTES: usize = 63;
 
-/// Who it is, in which cluster.
+/// A principal and the cluster that it belongs to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Identity {
-    /// The cluster. Others get nothing decoded.
+    /// Peers from other clusters are rejected before anything is decoded.
     pub cluster: String,
-    /// Who.
     pub who: Who,
 }
 
-/// A process or a person.
+/// The holder of a certificate.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Who {
-    /// A node.
     Node {
-        /// Its region.
         region: String,
-        /// Its name, unique in the cluster.
+        /// Unique within the cluster.
         name: String,
     },
-    /// A person or a program that asks nodes; only on [`Lane::Control`](super::Lane::Control).
+    /// A user or program. It may use only [`Lane::Control`](super::Lane::Control) and the data
+    /// lane.
     Operator {
-        /// Its name.
         name: String,
-        /// What it may do.
         role: Role,
     },
 }
 
 impl Identity {
-    /// A node's identity.
+    /// Creates a node identity.
     ///
     /// # Errors
-    /// [`Error::Name`] for parts that are no lower-case labels.
+    /// Returns [`Error::Name`] unless all parts are lowercase DNS labels.
     pub fn node(cluster: &str, region: &str, name: &str) -> Result<Self, Error> {
         format!("spiffe://{cluster}/node/{region}/{name}").parse()
     }
 
-    /// An administrator's identity.
+    /// Creates an administrator identity.
     ///
     /// # Errors
-    /// As [`Self::node`].
+    /// See [`Self::node`].
     pub fn operator(cluster: &str, name: &str) -> Result<Self, Error> {
         Self::operator_as(cluster, name, Role::Admin)
     }
 
-    /// The identity of an operator with a role.
+    /// Creates an operator identity with a role.
     ///
     /// # Errors
-    /// As [`Self::node`].
+    /// See [`Self::node`].
     pub fn operator_as(cluster: &str, name: &str, role: Role) -> Result<Self, Error> {
         format!("spiffe://{cluster}/operator/{name}/{role}").parse()
     }
 
-    /// The command that issues a certificate for it.
+    /// Returns the CLI command that issues a certificate for this identity.
     pub fn issued_by(&self) -> String {
         match &self.who {
             Who::Node { region, name } => format!("watchfire ca issue {name} --region {region}"),
@@ -75,10 +73,10 @@ impl Identity {
         }
     }
 
-    /// The identity in a certificate, which has exactly one.
+    /// Extracts the identity from a certificate, which must have exactly one URI name.
     ///
     /// # Errors
-    /// [`Error::Certificate`], [`Error::Name`].
+    /// Returns [`Error::Certificate`] or [`Error::Name`].
     pub fn of(certificate: &CertificateDer<'_>) -> Result<Self, Error> {
         let parsed = webpki::EndEntityCert::try_from(certificate)
             .map_err(|e| Error::Certificate(e.to_string()))?;
@@ -89,7 +87,7 @@ impl Identity {
         }
     }
 
-    /// The DNS name that all certificates of a cluster have, for which clients ask.
+    /// Returns the DNS name that all certificates of a cluster share, and that clients verify.
     pub(super) fn server_name(cluster: &str) -> String {
         format!("{cluster}.watchfire.internal")
     }
@@ -100,7 +98,7 @@ impl fmt::Display for Identity {
         write!(f, "spiffe://{}/", self.cluster)?;
         match &self.who {
             Who::Node { region, name } => write!(f, "node/{region}/{name}"),
-            // As it was before there were roles, so that older nodes know it.
+            // Omit the role, so that older nodes can parse the name.
             Who::Operator { name, role: Role::Admin } => write!(f, "operator/{name}"),
             Who::Operator { name, role } => write!(f, "operator/{name}/{role}"),
         }
@@ -129,7 +127,7 @@ impl FromStr for Identity {
     }
 }
 
-/// Whether it can be a part of a name: letters in lower case, digits, hyphens within.
+/// Returns whether `part` is a DNS label of lowercase letters, digits and inner hyphens.
 fn is_label(part: &str) -> bool {
     let good = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b == b'-';
     let ends = !part.starts_with('-') && !part.ends_with('-');

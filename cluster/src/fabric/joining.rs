@@ -1,11 +1,11 @@
-//! Joining with a token: a new node that has nothing yet gets its certificate over the network.
+//! Token-based enrollment, by which a new node without credentials obtains its certificate over the
+//! network.
 //!
-//! The machine with the authority's key invites one node by name ([`Inviter`]); its token travels
-//! out of band. The new node makes its key, dials the token's address, trusts only the authority
-//! whose hash is in the token, and sends the token's secret with its public key ([`ask`]). It gets
-//! a certificate for the name of the invitation, whatever it requests. The first key that comes
-//! with the secret claims the invitation; the same key may repeat the request, as an answer may be
-//! lost.
+//! The machine with the authority's key invites one node by name ([`Inviter`]), and the token is
+//! passed out of band. The new node generates a key, connects to the token's address, trusts only
+//! the authority whose hash the token pins, and sends the token's secret with its public key
+//! ([`enroll`]). The certificate always bears the invited name. The first key that presents the
+//! secret claims the invitation; that key may retry, because a response can be lost.
 
 mod tls;
 mod token;
@@ -30,112 +30,107 @@ use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 use tokio_rustls::client::TlsStream;
 
-/// The format of the messages.
+/// The version of the message encoding.
 const FORMAT: u8 = 1;
 
-/// How long the certificate of who invites is believed; an invitation is over before.
+/// The lifetime of the inviter's certificate, which outlasts any invitation.
 const INVITER_LIFE: Duration = Duration::from_secs(2 * 24 * 3600);
 
-/// Bytes of a request: a secret and a public key take about a hundred.
+/// Maximum request size. A secret and a public key take about 100 bytes.
 const REQUEST_BYTES: usize = 512;
 
-/// Bytes of an answer: certificates, of two authorities at most, and some addresses.
+/// Maximum response size: a certificate, up to two authorities and a few addresses.
 const ANSWER_BYTES: usize = 64 << 10;
 
-/// Time of one connection, from its first byte to the word that all has been stored.
+/// The timeout of one connection, from the first byte to the final confirmation.
 const TALK_TIME: Duration = Duration::from_secs(20);
 
-/// Connections at a time. One more ends the oldest, so that who holds some open keeps nobody out.
+/// Maximum concurrent connections. The oldest is evicted, so idle connections cannot lock out the
+/// new node.
 const TALKS: usize = 16;
 
-/// Wrong secrets after which an invitation is over. A person copies a word wrong once or twice, and
-/// then its own hash tells; who guesses 128 bits needs more.
+/// Wrong secrets after which the invitation ends. Typos are caught by the token's checksum, and
+/// guessing 128 bits takes far more attempts.
 const WRONG: u32 = 5;
 
-/// Why nobody joined, or why a node did not.
+/// An enrollment failure on either side.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The token is cut or changed.
+    /// The token is truncated or altered.
     #[error("the token is incomplete: copy all of what `watchfire ca invite` printed")]
     Garbled,
-    /// The token was printed by another build.
+    /// The token has an unknown version.
     #[error("the token has version {0}, unknown to this build: use the same build on both sides")]
     Version(u8),
-    /// Nobody is there.
+    /// The inviter did not respond.
     #[error(
         "{address} does not answer: {reason}. `watchfire ca invite` has to run there, within reach \
          of this machine, until this node has its certificate"
     )]
     Unreachable {
-        /// Where.
         address: String,
-        /// Why not.
         reason: String,
     },
-    /// Somebody else is there.
+    /// The server is not the authority that the token pins.
     #[error(
         "{address} is not the authority that the token names, and the token was not sent to it: \
          {reason}"
     )]
     NotTheAuthority {
-        /// Where.
         address: String,
-        /// What is wrong.
         reason: String,
     },
-    /// The other side does not take the token.
+    /// The inviter rejected the token.
     #[error("the token was refused: {0}")]
     Refused(Refusal),
-    /// Too many wrong secrets came.
+    /// Too many wrong secrets were presented.
     #[error(
         "{WRONG} wrong tokens were tried: somebody else tries to join. The invitation has ended; \
          make a new one that only the new node can reach"
     )]
     Guessed,
-    /// A certificate or key.
+    /// A certificate, key or frame is invalid.
     #[error(transparent)]
     Link(#[from] LinkError),
-    /// TLS did not come about.
+    /// The TLS setup failed.
     #[error("tls: {0}")]
     Tls(#[from] rustls::Error),
-    /// Bytes that are no message.
+    /// A message could not be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// The connection ended or failed.
+    /// The connection closed or failed.
     #[error("connection: {0}")]
     Io(#[from] std::io::Error),
 }
 
-/// Why a token is refused.
+/// The reason why an inviter rejected a token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// It is of another invitation.
+    /// The secret belongs to another invitation.
     #[error("it belongs to another invitation; copy the token that the running one has printed")]
     Wrong,
-    /// Another key has the invitation.
+    /// Another key has claimed the invitation.
     #[error("it has been used already; make a new one with `watchfire ca invite`")]
     Used,
 }
 
-/// What a node gets besides its certificate, for its configuration.
+/// The configuration that a new node receives with its certificate.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Settings {
-    /// Nodes that know the cluster.
     pub seeds: Vec<String>,
-    /// Whether it is to vote.
+    /// Whether the node should become a voter.
     pub votes: bool,
-    /// Timeouts of consensus, by their name.
+    /// The name of the Raft timing profile.
     pub profile: String,
 }
 
-/// All that a new node gets.
+/// The credentials and configuration for a new node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Welcome {
-    /// The authorities to believe, PEM.
+    /// The trusted authorities, as PEM.
     pub authorities: String,
-    /// Its certificate, PEM.
+    /// The node's certificate, as PEM.
     pub certificate: String,
-    /// The rest.
     pub settings: Settings,
 }
 
@@ -151,29 +146,28 @@ enum Answer {
     Refused(Refusal),
 }
 
-/// Whom to let in.
+/// The parameters of an invitation.
 pub struct Invitation {
-    /// The authorities that are believed, PEM, the one that signs first.
+    /// The trusted authorities as PEM, with the signing one first.
     pub authorities: String,
-    /// The key of that one, PEM.
+    /// The signing authority's key, as PEM.
     pub authority_key: String,
-    /// Who the new node will be.
+    /// The identity of the new node.
     pub identity: Identity,
-    /// How long its certificate is believed.
+    /// The lifetime of the node's certificate.
     pub life: Duration,
-    /// What else it is told.
     pub settings: Settings,
 }
 
-/// What became of an invitation so far.
+/// The progress of an invitation.
 #[derive(Default)]
 struct State {
-    /// The public key that has it.
+    /// The public key that claimed the invitation.
     taken_by: Option<Vec<u8>>,
     wrong: u32,
 }
 
-/// Lets one node in.
+/// The server that enrolls one node.
 pub struct Inviter {
     invitation: Invitation,
     secret: Secret,
@@ -183,10 +177,10 @@ pub struct Inviter {
 }
 
 impl Inviter {
-    /// An invitation with a secret that nobody else knows.
+    /// Creates an inviter. `secret` must be unpredictable.
     ///
     /// # Errors
-    /// [`Error::Link`] for certificates and keys that cannot be used or do not belong together.
+    /// Returns [`Error::Link`] if the certificates or keys are invalid or do not match.
     pub fn new(invitation: Invitation, secret: Secret, now: SystemTime) -> Result<Self, Error> {
         if !matches!(invitation.identity.who, Who::Node { .. }) {
             return Err(LinkError::NotANode(invitation.identity.to_string()).into());
@@ -201,17 +195,18 @@ impl Inviter {
         Ok(Self { invitation, secret, pin, acceptor, state: Mutex::default() })
     }
 
-    /// The token for the new node, which reaches this side at `address`.
+    /// Returns the token for a node that reaches this inviter at `address`.
     pub fn token(&self, address: &str, expires: SystemTime) -> Token {
         let since = expires.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
         let (pin, secret) = (self.pin, self.secret);
         Token { address: address.to_owned(), expires: since.as_secs(), pin, secret }
     }
 
-    /// Answers until the node has stored what it got.
+    /// Serves connections until the node confirms that it has stored its credentials.
     ///
     /// # Errors
-    /// [`Error::Guessed`]. What goes wrong on one connection ends that one alone.
+    /// Returns [`Error::Guessed`] after too many wrong secrets. Other errors end only their
+    /// connection.
     pub fn run(
         self: Arc<Self>,
         mut listener: Box<dyn Listener>,
@@ -251,14 +246,14 @@ impl Inviter {
         })
     }
 
-    /// One connection; whether the node has stored what it got.
+    /// Serves one connection. Returns whether the node confirmed storing its credentials.
     async fn talk(&self, stream: BoxStream, now: SystemTime) -> Result<bool, Error> {
         let mut stream = self.acceptor.accept(stream).await?;
         let ended = || LinkError::Io(std::io::ErrorKind::UnexpectedEof.into());
         let bytes = frame::read_bytes(&mut stream, REQUEST_BYTES).await?.ok_or_else(ended)?;
         let request: Request = codec::decode(FORMAT, &bytes)?;
         let Invitation { authorities, authority_key, identity, life, settings } = &self.invitation;
-        // First: a key that is none takes no invitation.
+        // Validate the key first, so that a malformed one cannot claim the invitation.
         authority::check_public_key(&request.public_key)?;
         let answer = match self.admit(&request) {
             Ok(()) => Answer::Welcome(Box::new(Welcome {
@@ -280,13 +275,13 @@ impl Inviter {
             stream.shutdown().await?;
             return Ok(false);
         }
-        // An empty frame says that it is stored.
+        // An empty frame is the confirmation.
         Ok(frame::read_bytes(&mut stream, 0).await?.is_some())
     }
 
     fn admit(&self, request: &Request) -> Result<(), Refusal> {
         let mut state = self.state();
-        // The secret first: who does not have it learns nothing else.
+        // Check the secret first, so that a client without it learns nothing else.
         if state.wrong >= WRONG || !self.secret.is(&request.secret) {
             state.wrong = state.wrong.saturating_add(1);
             return Err(Refusal::Wrong);
@@ -296,7 +291,7 @@ impl Inviter {
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -307,11 +302,11 @@ impl std::fmt::Debug for Inviter {
     }
 }
 
-/// The connection over which a node was let in, until it has stored what it got.
+/// An enrollment connection that stays open until the node has stored its credentials.
 pub struct LetIn(TlsStream<BoxStream>);
 
 impl LetIn {
-    /// Says that it is stored. It need not arrive.
+    /// Confirms that the credentials are stored. Delivery is best effort.
     pub fn stored(mut self) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             let said = async {
@@ -324,10 +319,10 @@ impl LetIn {
     }
 }
 
-/// Asks to be let in, with the public key of this node.
+/// Requests a certificate for this node's public key.
 ///
 /// # Errors
-/// Any [`Error`] that is of the asking side. Asking again with the same key is safe.
+/// Returns any client-side [`Error`]. Retrying with the same key is safe.
 pub fn ask<'a>(
     transport: &'a dyn Transport,
     token: &'a Token,

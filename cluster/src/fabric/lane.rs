@@ -1,25 +1,25 @@
-//! What a connection is for.
+//! Traffic classes of the transport.
 
 use serde::{Deserialize, Serialize};
 
-/// What a connection is for. Each pair of nodes has one for each, so that a large blob delays
-/// neither a heartbeat nor an event.
+/// The traffic class of a connection. Each pair of nodes has one connection per lane, so a large
+/// blob cannot delay a heartbeat or an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Lane {
-    /// Questions and commands of operators and nodes.
+    /// Queries and commands from operators and nodes.
     Control,
-    /// Consensus.
+    /// Raft RPCs.
     Raft,
-    /// The threat state.
+    /// Finding replication.
     Gossip,
-    /// Batches of events, checkpoints.
+    /// Event batches and checkpoints.
     Data,
-    /// Blobs.
+    /// Large blobs, such as model bundles.
     Bulk,
 }
 
 impl Lane {
-    /// Whether operators may ask something there: commands, and events that they send.
+    /// Returns whether operators may use this lane. They send commands and events.
     pub(super) const fn is_for_operators(self) -> bool {
         matches!(self, Self::Control | Self::Data)
     }

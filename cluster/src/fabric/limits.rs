@@ -1,57 +1,56 @@
-//! The limits of the fabric, each with its why.
+//! Transport limits and timeouts.
 
 use std::time::Duration;
 
-/// Bytes of a frame: an append with its entries takes two MiB, a piece of a snapshot or blob one.
+/// Maximum frame size. An append with its entries takes 2 MiB, and a snapshot or blob chunk 1 MiB.
 pub const FRAME_BYTES: usize = 4 << 20;
 
-/// Bytes of a frame before both sides are known to each other: a greeting has about a hundred.
+/// Maximum frame size before the hello exchange completes. A hello has about 100 bytes.
 pub const HELLO_BYTES: usize = 512;
 
-/// Time from the connection to the last byte of the greeting; two of the widest round trips with a
-/// busy processor at both ends.
+/// The timeout from accepting a connection to the end of the hello: two of the slowest round trips
+/// with busy CPUs on both sides.
 pub const HELLO_TIME: Duration = Duration::from_secs(5);
 
-/// Connections whose handshake is under way. One more ends the oldest of them, so that strangers
-/// who hold connections open keep nobody out: a member needs milliseconds.
+/// Maximum connections in the handshake. The oldest is evicted, so unauthenticated peers that hold
+/// connections open cannot lock out members, which need only milliseconds.
 pub const HALF_OPEN: usize = 256;
 
-/// Connections of members at a time: five lanes from each of 256 nodes.
+/// Maximum authenticated connections: five lanes from each of 256 nodes.
 pub const CONNECTIONS: usize = 5 * 256;
 
-/// Requests of one connection that are worked on at a time. More stay unread, which holds the
-/// other side back.
+/// Maximum concurrent requests per connection. Further ones stay unread, which applies
+/// backpressure.
 pub const IN_FLIGHT: usize = 64;
 
-/// Frames that wait for a connection's writer; more hold their senders back.
+/// Capacity of a connection's queues. A full queue applies backpressure to senders.
 pub const QUEUED: usize = 1_024;
 
-/// Time to connect, from the first byte to the end of the greeting.
+/// The timeout for connecting, including the hello exchange.
 pub const CONNECT_TIME: Duration = Duration::from_secs(5);
 
-/// A connection on which a request went out and nothing came back for so long is given up. After a
-/// cut, TCP alone would wait for minutes before it tries again.
+/// A connection is dropped if a request gets no response for this long. After a partition, TCP
+/// alone would back off for minutes.
 pub const SILENCE: Duration = Duration::from_secs(5);
 
-/// Pause after a failed connection: this long at first, doubled with each, with jitter.
+/// The initial reconnect backoff. It doubles with each failure and has jitter.
 pub const REDIAL_FIRST: Duration = Duration::from_millis(50);
 
-/// The longest pause: a node that is back is found again within a second.
+/// The maximum reconnect backoff, so that a returning node is reached within a second.
 pub const REDIAL_LAST: Duration = Duration::from_secs(1);
 
-/// A dialled connection over which nothing went for so long is closed.
+/// The client closes a connection that is idle for this long.
 pub const IDLE: Duration = Duration::from_secs(120);
 
-/// A connection on which nothing was asked for so long is ended by whoever answers: the other side
-/// would have closed it at [`IDLE`], so it is gone without a word.
+/// The server closes a connection without requests for this long. A live client would have closed
+/// it at [`IDLE_TIMEOUT`].
 pub const GONE: Duration = Duration::from_secs(2 * IDLE.as_secs());
 
-/// Pause after a connection could not be taken, as when there are no file descriptors.
+/// Delay after a failed accept, for example when file descriptors are exhausted.
 pub const ACCEPT_PAUSE: Duration = Duration::from_millis(50);
 
-/// Addresses and lanes that are dialled at a time: as many as members dial.
+/// Maximum outbound `(address, lane)` links, the same as for inbound connections.
 pub const LINKS: usize = CONNECTIONS;
 
-/// Pause between two lines about connections that were turned away: strangers may come by the
-/// thousand.
+/// Minimum time between log messages about rejected connections, which may come by the thousand.
 pub const TOLD_EVERY: Duration = Duration::from_secs(30);

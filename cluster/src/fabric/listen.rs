@@ -1,4 +1,4 @@
-//! The answering side.
+//! The server side of the transport.
 
 use super::dial::{Fabric, Shared};
 use super::error::Error;
@@ -22,28 +22,28 @@ use tokio::sync::{Semaphore, mpsc};
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{Instant, sleep, timeout};
 
-/// Answers requests of other nodes and operators.
+/// A handler of requests from nodes and operators.
 pub trait Answer: Send + Sync + 'static {
-    /// The answer to a request of somebody of this cluster.
+    /// Returns the response to a request from an authenticated peer.
     fn answer<'a>(&'a self, caller: &'a Caller, request: Vec<u8>) -> BoxFuture<'a, Vec<u8>>;
 }
 
-/// What became of connections, since the gate opened.
+/// Connection counters since the server started.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Counts {
-    /// Connections that came.
+    /// Accepted connections.
     pub came: u64,
-    /// Those whose greeting was right.
+    /// Connections that completed the hello exchange.
     pub greeted: u64,
-    /// Those whose handshake or greeting failed or took too long.
+    /// Connections whose handshake or hello failed or timed out.
     pub turned_away: u64,
-    /// Greetings and requests of members and operators whose word is not taken.
+    /// Hellos and requests that the authorizer rejected.
     pub refused: u64,
-    /// Those that were ended, still without a greeting, to make room for newer ones.
+    /// Half-open connections evicted to make room for newer ones.
     pub pushed_out: u64,
-    /// Members that found no room.
+    /// Authenticated connections dropped at the connection limit.
     pub no_room: u64,
-    /// Those that could not be taken at all.
+    /// Failed calls to accept.
     pub not_taken: u64,
 }
 
@@ -62,11 +62,11 @@ fn count(counter: &AtomicU64) {
     counter.fetch_add(1, Ordering::Relaxed);
 }
 
-/// Takes connections until it is dropped, which ends them.
+/// A running transport server. Dropping it closes all its connections.
 #[derive(Debug)]
 pub struct Gate {
     inner: Arc<Inner>,
-    /// Ends with the gate, and all connections with it.
+    /// The accept loop, which owns the connection tasks.
     _task: JoinSet<()>,
 }
 
@@ -74,13 +74,13 @@ struct Inner {
     shared: Arc<Shared>,
     answer: Arc<dyn Answer>,
     counters: Counters,
-    /// Certificates that were not believed.
+    /// Throttles log messages about rejected certificates.
     foreign: Seldom,
     room: Arc<Semaphore>,
-    /// Connections without a greeting, the oldest first.
+    /// Connections that are still in the handshake, oldest first.
     half_open: Mutex<VecDeque<(u64, AbortHandle)>>,
-    /// The connection of each node on each lane. A newer one ends it: who dials again has given
-    /// the former up.
+    /// The connection of each node and lane. A new one replaces the old, which the peer has
+    /// abandoned.
     nodes: Mutex<BTreeMap<(Identity, Lane), (u64, AbortHandle)>>,
 }
 
@@ -91,7 +91,7 @@ impl std::fmt::Debug for Inner {
 }
 
 impl Gate {
-    /// Opens the gate of a node.
+    /// Starts serving connections from `listener`.
     pub fn open(fabric: &Fabric, listener: Box<dyn Listener>, answer: Arc<dyn Answer>) -> Self {
         let inner = Arc::new(Inner {
             shared: Arc::clone(fabric.shared()),
@@ -107,7 +107,6 @@ impl Gate {
         Self { inner, _task: task }
     }
 
-    /// What became of connections.
     pub fn counts(&self) -> Counts {
         let read = |c: &AtomicU64| c.load(Ordering::Relaxed);
         let c = &self.inner.counters;
@@ -203,7 +202,7 @@ impl Inner {
         Ok((stream, caller))
     }
 
-    /// Answers until the connection ends, many requests at a time and in any order.
+    /// Serves requests concurrently and in any order until the connection ends.
     async fn converse(&self, stream: BoxStream, caller: Caller) {
         let (mut reading, writing) = tokio::io::split(stream);
         let (frames, outgoing) = mpsc::channel(QUEUED);
@@ -211,7 +210,7 @@ impl Inner {
         tasks.spawn(writer::run(writing, outgoing, self.shared.delay(&caller)));
         let caller = Arc::new(caller);
         let busy = Arc::new(Semaphore::new(IN_FLIGHT));
-        // An error is the end of the connection: after it, where a frame begins is not known.
+        // Any error ends the connection, because the frame boundary is lost.
         loop {
             let read = timeout(GONE, frame::read(&mut reading, FRAME_BYTES)).await;
             let Ok(Ok(Some(Frame { number, body }))) = read else { return };
@@ -219,7 +218,7 @@ impl Inner {
             if number & ANSWER != 0 || frames.is_closed() {
                 return;
             }
-            // It is told why when it dials again.
+            // The peer learns the reason when it reconnects.
             if self.shared.refuses(&caller).is_some() {
                 count(&self.counters.refused);
                 return;
@@ -229,7 +228,7 @@ impl Inner {
             let frames = frames.clone();
             tasks.spawn(async move {
                 let body = answer.answer(&caller, body).await;
-                // An answer over the limit is dropped here: who asked sees a timeout.
+                // An oversized response is dropped, and the caller sees a timeout.
                 if frame::check_body(&body, FRAME_BYTES).is_ok() {
                     let frame = Frame { number: number | ANSWER, body };
                     let _ = frames.send((Instant::now(), frame)).await;

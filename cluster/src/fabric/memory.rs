@@ -1,4 +1,4 @@
-//! Connections within one process, for tests and simulations.
+//! In-process connections for tests and simulations.
 
 use super::hello::Caller;
 use super::listen::Answer;
@@ -10,20 +10,20 @@ use std::sync::{Arc, Mutex, PoisonError};
 use tokio::io::duplex;
 use tokio::sync::mpsc;
 
-/// Bytes that a connection holds on their way.
+/// The buffer size of a connection.
 const BUFFER: usize = 64 << 10;
 
-/// Connections that wait to be taken.
+/// Maximum connections waiting to be accepted.
 const BACKLOG: usize = 1_024;
 
 type Doors = BTreeMap<String, mpsc::Sender<BoxStream>>;
 
-/// Addresses within one process.
+/// An in-process network of named listeners.
 #[derive(Clone, Default)]
 pub struct MemoryTransport(Arc<Mutex<Doors>>);
 
 impl MemoryTransport {
-    /// Listens at an address until the listener is dropped.
+    /// Listens on `address` until the listener is dropped.
     pub fn listen(&self, address: &str) -> MemoryListener {
         let (door, taken) = mpsc::channel(BACKLOG);
         let mut doors = self.0.lock().unwrap_or_else(PoisonError::into_inner);
@@ -47,7 +47,7 @@ impl Transport for MemoryTransport {
     }
 }
 
-/// Takes the connections to one address.
+/// The listener of one in-process address.
 pub struct MemoryListener(mpsc::Receiver<BoxStream>);
 
 impl Listener for MemoryListener {
@@ -55,14 +55,14 @@ impl Listener for MemoryListener {
         Box::pin(async move {
             match self.0.recv().await {
                 Some(stream) => Ok(stream),
-                // Nobody can connect any more.
+                // The sender is gone, so no more connections can arrive.
                 None => std::future::pending().await,
             }
         })
     }
 }
 
-/// Answers nothing: in the place of what a test does not look at.
+/// A stub handler that returns an empty response to every request.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Silent;
 

@@ -1,4 +1,4 @@
-//! What makes a connection one between members.
+//! The authentication interface of the transport.
 
 use super::error::Error;
 use super::identity::Identity;
@@ -7,25 +7,26 @@ use crate::BoxFuture;
 use std::ops::Range;
 use std::time::SystemTime;
 
-/// A connection that both sides may use, and who the other one is.
+/// An authenticated stream and the peer's identity.
 pub type Known = (BoxStream, Identity);
 
-/// Authenticates the other side of a connection and encrypts it.
+/// A handshake that authenticates the peer and encrypts the stream.
 ///
-/// A node's [`Credentials`](super::Credentials) do it by TLS, and nothing else can be given to a
-/// [`Fabric`](super::Fabric) but in simulations, most of which have other things to look at.
+/// In production, a [`Transport`](super::Transport) accepts only
+/// [`Credentials`](super::Credentials), which use TLS. Simulations may substitute another
+/// implementation, since most of them test other things.
 pub trait Secured: Send + Sync + 'static {
-    /// Who this side is.
+    /// Returns the local identity.
     fn identity(&self) -> &Identity;
 
-    /// From when until when others believe this side; nothing if that has no end.
+    /// Returns the validity period of the local credentials, or `None` if they do not expire.
     fn valid(&self) -> Option<&Range<SystemTime>> {
         None
     }
 
-    /// On the side that has dialled.
+    /// Performs the client side of the handshake.
     fn dialled(&self, stream: BoxStream) -> BoxFuture<'_, Result<Known, Error>>;
 
-    /// On the side that has listened.
+    /// Performs the server side of the handshake.
     fn taken(&self, stream: BoxStream) -> BoxFuture<'_, Result<Known, Error>>;
 }

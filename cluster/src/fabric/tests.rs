@@ -1,4 +1,4 @@
-//! The fabric within one process: members reach one another, others reach nothing.
+//! In-process transport tests: members can communicate, and other peers cannot.
 
 use super::*;
 use crate::BoxFuture;
@@ -10,7 +10,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 const SOON: Duration = Duration::from_secs(3);
 
-/// An authority and what it makes.
+/// A certificate authority for tests.
 struct Cluster {
     name: &'static str,
     authority: authority::Made,
@@ -37,7 +37,7 @@ impl Cluster {
     }
 }
 
-/// Says who asked, and how much; sleeps on `s`, and for ever on `never`.
+/// Echoes the caller and the request length. It is slow for `s` and hangs for `never`.
 #[derive(Default)]
 struct Echo(AtomicUsize);
 
@@ -104,7 +104,7 @@ async fn members_ask_and_answer_in_any_order() {
     assert_eq!(slow.0, "spiffe://acme/node/eu/one 1 1");
     assert_eq!(quick, "spiffe://acme/node/eu/one 1 3000000");
     assert!(at < slow.1, "the quick one had to wait");
-    // Another lane is another connection; another node than was meant is an error.
+    // Each lane has its own connection, and an unexpected node id is an error.
     ask(&a.fabric, 0, Lane::Bulk, b"x").await.unwrap();
     let other = ask(&a.fabric, 3, Lane::Raft, b"x").await;
     assert!(matches!(other, Err(Error::OtherNode { found: 2, expected: 3 })), "{other:?}");
@@ -130,7 +130,7 @@ async fn strangers_get_nothing_decoded() {
     let b = node(&net, cluster.node("two"), 2, "b");
     let (imposter, other) = (Cluster::new("acme"), Cluster::new("other"));
     let mut strangers = vec![imposter.node("one"), other.node("one")];
-    // Of the right authority, but for another cluster, and one that is over.
+    // The right authority, but another cluster's name or an expired certificate.
     let foreign = Identity::node("other", "eu", "one").unwrap();
     let now = SystemTime::now();
     strangers.push(cluster.made(&foreign, now, SOON));
@@ -142,7 +142,7 @@ async fn strangers_get_nothing_decoded() {
         let said = ask(&fabric, 0, Lane::Control, b"x").await;
         assert!(said.is_err(), "{said:?}");
     }
-    // An operator asks questions, and has no part in consensus.
+    // An operator may use the control lane but not the Raft lane.
     let operator = Fabric::new(cluster.operator(), Arc::new(net.clone()), None, 9);
     assert!(ask(&operator, 0, Lane::Raft, b"x").await.is_err());
     assert_eq!(b.echo.0.load(Ordering::SeqCst), 0);
@@ -162,7 +162,7 @@ async fn without_a_certificate_or_with_garbage_there_is_no_answer() {
         stream.write_all(&bytes).await.unwrap();
         streams.push(stream);
     }
-    // A TLS client that trusts the authority, and shows nothing.
+    // A TLS client that trusts the authority but presents no certificate.
     let mut roots = rustls::RootCertStore::empty();
     let pem = cluster.authority.certificate.as_bytes();
     use rustls::pki_types::pem::PemObject;
@@ -178,12 +178,12 @@ async fn without_a_certificate_or_with_garbage_there_is_no_answer() {
     let stream = net.connect("b").await.unwrap();
     let connector = tokio_rustls::TlsConnector::from(Arc::new(bare));
     let mut stream = connector.connect(name, stream).await.unwrap();
-    // The server looks at certificates after the client is done: it learns of it as it reads.
+    // In TLS 1.3 the client finishes first, so it sees the rejection on its next read.
     let _ = hello::say(&mut stream, Lane::Raft, 1).await;
     assert!(stream.read(&mut bytes).await.is_err());
     for mut stream in streams {
         let mut rest = vec![];
-        // At most an alert comes back.
+        // At most a TLS alert comes back.
         let _ = timeout(SOON, stream.read_to_end(&mut rest)).await.expect("it stays open");
         assert!(rest.len() < 16, "{rest:?}");
     }
@@ -222,7 +222,7 @@ async fn a_node_that_is_back_is_found_again() {
             sleep(Duration::from_millis(10)).await;
         }
         drop(b);
-        // Who waits learns of the end at once, not when its time is over.
+        // The caller fails immediately instead of waiting for its timeout.
         let since = Instant::now();
         assert!(ask(&a.fabric, 2, Lane::Raft, b"x").await.is_err());
         assert!(since.elapsed() < Duration::from_millis(100));
@@ -252,7 +252,7 @@ async fn an_operator_that_is_gone_without_a_word_takes_no_room_for_ever() {
     let (mut stream, _) = operator.dialled(stream).await.unwrap();
     hello::say(&mut stream, Lane::Control, 0).await.unwrap();
     hello::hear(&mut stream).await.unwrap();
-    // It is held open and says nothing more.
+    // The connection stays open but idle.
     let since = Instant::now();
     let end = timeout(2 * limits::GONE, stream.read(&mut [0])).await.expect("it stays open");
     assert!(matches!(end, Ok(0) | Err(_)), "{end:?}");
@@ -300,7 +300,7 @@ async fn an_authority_takes_over_from_another() {
     };
     let a = node(&net, of(&old, "one", &old.authority.certificate), 1, "a");
     let b = node(&net, of(&old, "two", &old.authority.certificate), 2, "b");
-    // First all believe both, then each shows the new one, then all believe the new one alone.
+    // Rotation: trust both authorities, switch the certificates, then trust only the new one.
     let lanes = [Lane::Control, Lane::Raft, Lane::Gossip, Lane::Data];
     ask(&a.fabric, 2, lanes[0], b"x").await.unwrap();
     a.fabric.rotate(of(&old, "one", &both));
@@ -311,7 +311,7 @@ async fn an_authority_takes_over_from_another() {
     a.fabric.rotate(of(&new, "one", &new.authority.certificate));
     b.fabric.rotate(of(&new, "two", &new.authority.certificate));
     ask(&a.fabric, 2, lanes[3], b"x").await.unwrap();
-    // What was there stayed all the time.
+    // Existing connections survived the rotation.
     ask(&a.fabric, 2, lanes[0], b"x").await.unwrap();
     assert_eq!(b.gate.counts().greeted, 4);
     a.fabric.rotate(of(&old, "one", &old.authority.certificate));
@@ -326,7 +326,7 @@ async fn a_length_over_the_limit_is_refused_before_there_is_room() {
         let found = length as usize;
         assert!(matches!(read, Err(Error::TooLarge { found: f, .. }) if f == found), "{read:?}");
     }
-    // An end between frames is one; within a frame it is an error.
+    // The stream may end between frames but not within one.
     assert!(frame::read_bytes(&mut &[][..], 9).await.unwrap().is_none());
     assert!(frame::read_bytes(&mut &[2, 0, 0, 0, 1][..], 9).await.is_err());
     assert!(frame::read_bytes(&mut &[2, 0][..], 9).await.is_err());

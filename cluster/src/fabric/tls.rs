@@ -1,5 +1,5 @@
-//! TLS 1.3 with certificates on both sides, and nothing that is kept between connections: a resumed
-//! session would outlive the certificate that it began with.
+//! Mutual TLS 1.3. Session resumption is disabled, because a resumed session could outlive its
+//! certificate.
 
 use super::error::Error;
 use super::identity::Identity;
@@ -19,10 +19,9 @@ use std::time::SystemTime;
 use threat::mutants::{Mutant, is_live};
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-/// What both sides say that they speak.
 const ALPN: &[u8] = b"watchfire/1";
 
-/// This side's certificate, and the authorities that it trusts.
+/// The local certificate and key, and the trusted authorities.
 #[derive(Clone)]
 pub struct Credentials {
     identity: Identity,
@@ -52,10 +51,10 @@ fn trusted(authorities: &str) -> Result<Arc<RootCertStore>, Error> {
     Ok(Arc::new(roots))
 }
 
-/// Whether nodes that trust these authorities accept this certificate at this time, as PEM texts.
+/// Checks that nodes trusting `authorities` would accept `certificate` at time `now`. Both are PEM.
 ///
 /// # Errors
-/// [`Error::Certificate`] with the reason why they do not.
+/// Returns [`Error::Certificate`] with the reason for the rejection.
 pub fn accepted(authorities: &str, certificate: &str, now: SystemTime) -> Result<(), Error> {
     let bad = |reason: &str| Error::Certificate(reason.into());
     let chain = certificates(certificate)?;
@@ -66,7 +65,8 @@ pub fn accepted(authorities: &str, certificate: &str, now: SystemTime) -> Result
     let since = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     match verifier.verify_client_cert(own, above, UnixTime::since_unix_epoch(since)) {
         Ok(_) => Ok(()),
-        // The next authority of a cluster has the name of the former.
+        // Successive authorities of a cluster share a name, so a wrong one may fail as a bad
+        // signature.
         Err(rustls::Error::InvalidCertificate(UnknownIssuer | BadSignature)) => {
             Err(bad("another authority has signed it"))
         }
@@ -75,11 +75,11 @@ pub fn accepted(authorities: &str, certificate: &str, now: SystemTime) -> Result
 }
 
 impl Credentials {
-    /// Reads PEM texts: the trusted authorities (several during a rotation), this side's
-    /// certificate, and its key.
+    /// Parses the trusted authorities (several during a rotation), the local certificate and its
+    /// key from PEM.
     ///
     /// # Errors
-    /// [`Error::Certificate`], [`Error::Key`], [`Error::Name`], [`Error::Tls`].
+    /// Returns [`Error::Certificate`], [`Error::Key`], [`Error::Name`] or [`Error::Tls`].
     pub fn of_pem(authorities: &str, certificate: &str, key: &str) -> Result<Self, Error> {
         let roots = trusted(authorities)?;
         let chain = certificates(certificate)?;
@@ -130,11 +130,11 @@ impl Credentials {
         })
     }
 
-    /// The same, but taking the other side for one of `cluster`: what a stranger does who knocks at
-    /// the doors of another cluster than its own.
+    /// Makes the client accept servers of `cluster`, to simulate a node that connects to a foreign
+    /// cluster.
     ///
     /// # Errors
-    /// [`Error::Certificate`] when the name is none.
+    /// Returns [`Error::Certificate`] for an invalid name.
     #[cfg(feature = "sim")]
     pub fn knocking_at(mut self, cluster: &str) -> Result<Self, Error> {
         self.server_name = ServerName::try_from(Identity::server_name(cluster))
@@ -143,10 +143,10 @@ impl Credentials {
         Ok(self)
     }
 
-    /// The same without a certificate to show.
+    /// Makes the client present no certificate.
     ///
     /// # Errors
-    /// [`Error::Certificate`], [`Error::Tls`].
+    /// Returns [`Error::Certificate`] or [`Error::Tls`].
     #[cfg(feature = "sim")]
     pub fn without_certificate(mut self, authorities: &str) -> Result<Self, Error> {
         let mut roots = RootCertStore::empty();
@@ -164,17 +164,16 @@ impl Credentials {
         Ok(self)
     }
 
-    /// Who this side is.
     pub const fn identity(&self) -> &Identity {
         &self.identity
     }
 
-    /// From when until when others believe this side.
+    /// Returns the validity period of the local certificate.
     pub const fn valid(&self) -> &Range<SystemTime> {
         &self.valid
     }
 
-    /// Who the other side is, once the handshake is over.
+    /// Returns the peer's identity after the handshake, and rejects other clusters.
     fn peer(&self, certificates: Option<&[CertificateDer<'_>]>) -> Result<Identity, Error> {
         if certificates.is_none() && is_live(Mutant::NoCertificateAccepted) {
             return Identity::operator(&self.identity.cluster, "anybody");

@@ -1,25 +1,26 @@
-//! Where bytes come from and go to: sockets in production, memory in tests and simulations.
+//! The byte streams under the transport: sockets in production, memory in tests and simulations.
 
 use crate::BoxFuture;
 use std::io;
 use tokio::io::{AsyncRead, AsyncWrite};
 
-/// Bytes both ways.
+/// A bidirectional byte stream.
 pub trait Stream: AsyncRead + AsyncWrite + Unpin + Send + 'static {}
 
 impl<S: AsyncRead + AsyncWrite + Unpin + Send + 'static> Stream for S {}
 
-/// Any [`Stream`].
+/// A boxed [`Stream`].
 pub type BoxStream = Box<dyn Stream>;
 
-/// Connects to addresses.
+/// A source of outbound connections.
 pub trait Transport: Send + Sync + 'static {
     /// Connects to `host:port`.
     fn connect<'a>(&'a self, address: &'a str) -> BoxFuture<'a, io::Result<BoxStream>>;
 }
 
-/// Takes connections.
+/// A source of inbound connections.
 pub trait Listener: Send + 'static {
-    /// The next connection. An error is of one connection; the next call may succeed.
+    /// Accepts the next connection. An error affects only one connection, so the next call may
+    /// succeed.
     fn accept(&mut self) -> BoxFuture<'_, io::Result<BoxStream>>;
 }

@@ -1,4 +1,4 @@
-//! From when until when a certificate is valid.
+//! Extracts the validity period of a certificate.
 
 use super::error::Error;
 use rustls::pki_types::{CertificateDer, UnixTime};
@@ -6,9 +6,9 @@ use std::ops::Range;
 use std::time::{Duration, SystemTime};
 use webpki::{EndEntityCert, Error as Refusal, KeyUsage};
 
-/// When a certificate begins to be valid, and when that ends. webpki tells these times in its
-/// reasons alone, which come before it looks for an authority: so it is asked what is wrong with
-/// the certificate at the beginning and at the end of time.
+/// Returns a certificate's validity period. webpki exposes these times only in its errors, and
+/// checks them before the issuer, so this verifies the certificate at the earliest and latest
+/// possible times.
 pub(super) fn validity(certificate: &CertificateDer<'_>) -> Result<Range<SystemTime>, Error> {
     let bad = |why: Refusal| Error::Certificate(why.to_string());
     let parsed = EndEntityCert::try_from(certificate).map_err(bad)?;

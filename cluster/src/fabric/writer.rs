@@ -1,4 +1,4 @@
-//! The writing half of a connection.
+//! The write half of a connection.
 
 use super::frame::{self, Frame};
 use super::limits::{FRAME_BYTES, SILENCE};
@@ -7,12 +7,12 @@ use tokio::io::{AsyncWrite, AsyncWriteExt, BufWriter};
 use tokio::sync::mpsc;
 use tokio::time::{Instant, sleep_until, timeout};
 
-/// Bytes that gather before they are written.
+/// The size of the write buffer.
 const GATHERED: usize = 64 << 10;
 
-/// Writes frames in their order, each not before `delay` has gone by since it was handed over, and
-/// flushes when no more is there. Ends when its queue does, or the connection, or when the other
-/// side takes nothing for too long.
+/// Writes frames in order, each at least `delay` after it was queued, and flushes whenever the
+/// queue is empty. Returns when the queue or the connection closes, or when a write stalls for too
+/// long.
 pub(super) async fn run(
     writing: impl AsyncWrite + Unpin,
     mut frames: mpsc::Receiver<(Instant, Frame)>,
@@ -22,7 +22,7 @@ pub(super) async fn run(
     while let Some((handed, frame)) = frames.recv().await {
         let due = handed + delay;
         if due > Instant::now() {
-            // What was to go before is on its way.
+            // Flush earlier frames before sleeping.
             if writing.flush().await.is_err() {
                 return;
             }

@@ -1,4 +1,4 @@
-//! What a node answers, and what only the leader does.
+//! Request dispatch and the control lane's handlers, including the leader's membership operations.
 
 use super::standing::{Standing, is_for_strangers, standing};
 use super::{AGREE_TIME, Inner, Me, RETRY, permissions};
@@ -22,7 +22,7 @@ impl Answer for Inner {
                 Lane::Raft => self.responder.answer(caller.node, &request).await,
                 Lane::Control => {
                     let told = match control::decode(&request) {
-                        // Within the silence that ends a connection.
+                        // Respond before the client's silence timeout drops the connection.
                         Ok(ask) => {
                             timeout(AGREE_TIME, self.control(caller, ask)).await.unwrap_or_else(
                                 |_| ControlResponse::Unknown("it took too long".into()),
@@ -40,10 +40,11 @@ impl Answer for Inner {
     }
 }
 
-/// The incarnation of a node that has an id and was never there; it begins with 1.
+/// The incarnation of a node that has reserved an id but never joined. Real incarnations start at
+/// 1.
 pub(super) const RESERVED: u64 = 0;
 
-/// Why something was not done.
+/// The failure of a control request.
 pub(super) enum Failure {
     Refused(String),
     Consensus(consensus::Error),
@@ -70,7 +71,7 @@ const fn done((): ()) -> ControlResponse {
     ControlResponse::Done
 }
 
-/// What became of a change, for the log.
+/// Describes a response for the audit log.
 fn outcome(response: &ControlResponse) -> String {
     match response {
         ControlResponse::Refused(reason) => format!("refused, {reason}"),
@@ -85,7 +86,7 @@ fn threats(page: Page) -> ControlResponse {
     ControlResponse::Threats(Box::new(page))
 }
 
-/// The node that arrives, by its certificate: under its own id alone.
+/// Builds a joining node's identity from its certificate. A node may join only under its own id.
 fn arriving(
     caller: &Caller,
     (id, address, incarnation, votes): (u64, String, u64, bool),
@@ -119,7 +120,7 @@ impl Inner {
             }
             Failure::Consensus(error) => ControlResponse::Unknown(error.to_string()),
         });
-        // Who is sent to the leader asks again there.
+        // A redirected request is audited when it reaches the leader.
         if let Some((name, what)) = change
             && !matches!(response, ControlResponse::Elsewhere { .. })
         {
@@ -139,7 +140,7 @@ impl Inner {
         result.map_err(Failure::Refused)
     }
 
-    /// Refuses what a caller may not ask.
+    /// Checks that the caller may make this request.
     fn admit(
         &self,
         caller: &Caller,
@@ -154,7 +155,7 @@ impl Inner {
         if standing == Standing::Operator && matches!(request, ControlRequest::HandleIf { .. }) {
             return Err("only nodes send conditional triage; use the API".into());
         }
-        // Whoever may send logs has to find the nodes that take them.
+        // Log shippers lack read access but must be able to discover the nodes.
         let is_status = matches!(request, ControlRequest::Status { .. });
         if is_status && caller.may(Permission::Write(Resource::Events)).is_ok() {
             return Ok(());
@@ -241,7 +242,7 @@ impl Inner {
         })
     }
 
-    /// What the cluster has agreed on, with everything that was answered before.
+    /// Serves a linearizable read of the control log.
     async fn agreed(&self, request: &ControlRequest) -> Result<ControlResponse, Failure> {
         let read = |log: &ControlLog| match request {
             ControlRequest::Access => {
@@ -268,7 +269,8 @@ impl Inner {
         }
     }
 
-    /// Proposes what somebody asks for, unless the cluster could agree on nothing after it.
+    /// Proposes a caller's command, unless it is reserved for the leader or barring a voter would
+    /// destroy the quorum.
     async fn proposed(&self, caller: &Caller, mut request: Request) -> Result<Reply, Failure> {
         if let Some(name) = caller.operator() {
             permissions::sign(&mut request.command, name);
@@ -308,7 +310,7 @@ impl Inner {
         ControlResponse::Barred(nodes, operators)
     }
 
-    /// Where the leader is.
+    /// Returns a redirect to the leader.
     fn elsewhere(&self) -> ControlResponse {
         let status = self.consensus.status();
         let id = status.leader.filter(|l| *l != self.me.id);
@@ -320,8 +322,8 @@ impl Inner {
         ControlResponse::Elsewhere { leader }
     }
 
-    /// Reserves an id that no node has or had for the name in a node's certificate. One that was
-    /// reserved for it and never used is given again: its answer may have been lost.
+    /// Reserves a never-used id for the name in a node's certificate. An unused reservation is
+    /// returned again, because the first response may have been lost.
     async fn reserve(&self, caller: &Caller, address: String) -> Result<u64, Failure> {
         let Who::Node { name, region } = &caller.identity.who else {
             return Err(Failure::Refused("an operator is no node".into()));
@@ -352,8 +354,8 @@ impl Inner {
         Ok(id)
     }
 
-    /// Returns the feature level of an arriving node. Refuses one that does not answer where it
-    /// says that it listens: as a voter it would be missed in each majority from then on.
+    /// Returns the feature level of a joining node. Rejects a node that is unreachable at its
+    /// advertised address, because as a voter it would weaken every quorum.
     async fn probe_arriving(&self, node: &Me) -> Result<Level, Failure> {
         let until = Instant::now() + AGREE_TIME / 2;
         let error = loop {
@@ -363,7 +365,7 @@ impl Inner {
                     Ok(capabilities) => return Ok(capabilities.level),
                     Err(error) => error,
                 };
-            // The way to one that has just come back is tried again after a pause.
+            // The link to a node that just returned may still be in its reconnect backoff.
             if Instant::now() + RETRY > until {
                 break error;
             }
@@ -380,8 +382,7 @@ impl Inner {
         Err(Failure::Refused(reason))
     }
 
-    /// Takes a node in, or notes that it is back: all steps, of which those that were done before
-    /// change nothing.
+    /// Admits a new or restarted node. Every step is idempotent.
     pub(super) async fn take_in(&self, node: Me, level: Level) -> Result<(), Failure> {
         let _one = self.changing.lock().await;
         let (id, region) = (node.id, Text::from(&*node.region));

@@ -1,4 +1,5 @@
-//! Has a node taken in, and follows where the others are.
+//! The membership service: joins the cluster, tracks peer addresses and negotiates the feature
+//! level.
 
 use super::{AGREE_TIME, Inner, RETRY, TOLD_EVERY, negotiation, restored};
 use crate::consensus;
@@ -8,13 +9,14 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Pause before a node that is not taken in yet asks again.
+/// Delay between join attempts.
 const ARRIVE_AGAIN: Duration = Duration::from_secs(1);
 
-/// Runs until consensus has ended.
+/// Runs until consensus stops.
 pub(super) async fn run(inner: Arc<Inner>) {
     let arriving = async {
-        // Leaders reach one that has moved only once it has told them where it is.
+        // Run both at once: the leader can reach a node that moved only after it has announced its
+        // address.
         tokio::join!(restored::catch_up(&inner), arrive(&inner));
         compare_profiles(&inner).await;
         std::future::pending().await
@@ -27,7 +29,8 @@ pub(super) async fn run(inner: Arc<Inner>) {
     }
 }
 
-/// Makes this node known: by itself if it founds the cluster, else by asking until it is taken in.
+/// Registers this node, directly if it bootstraps or leads the cluster, otherwise by retrying
+/// through the leader until it is admitted.
 pub(super) async fn arrive(inner: &Inner) {
     let me = inner.me.clone();
     let known = |inner: &Inner| {
@@ -39,7 +42,7 @@ pub(super) async fn arrive(inner: &Inner) {
     let (mut tries, told) = (0, Seldom::new(TOLD_EVERY));
     while !known(inner) {
         if inner.founds || inner.consensus.status().role == consensus::Role::Leader {
-            // Refusals are told in the state: it is looked at again.
+            // The loop condition detects a failure.
             let _ = inner.take_in(me.clone(), inner.consensus.level()).await;
             sleep(RETRY).await;
         } else {
@@ -47,10 +50,10 @@ pub(super) async fn arrive(inner: &Inner) {
             addresses.extend(inner.consensus.status().members.into_values());
             addresses.retain(|a| *a != me.address);
             if addresses.is_empty() {
-                sleep(RETRY).await; // It will lead: it knows nobody else.
+                sleep(RETRY).await; // With no known peers, this node will become the leader.
                 continue;
             }
-            // Another begins each time: one that is cut off may take all of it.
+            // Rotate the addresses, because an unreachable first one may use up the whole timeout.
             let turn = tries % addresses.len();
             addresses.rotate_left(turn);
             tries += 1;
@@ -59,7 +62,7 @@ pub(super) async fn arrive(inner: &Inner) {
                 Ok(_) => String::new(),
                 Err(error) => error.to_string(),
             };
-            // The first try often comes while a leader is elected.
+            // The first attempt often coincides with an election, so do not log it.
             if !why.is_empty() && tries > 1 && told.due().is_some() {
                 tracing::warn!("{} is not taken in yet: {why}", me.name);
             }
@@ -68,8 +71,8 @@ pub(super) async fn arrive(inner: &Inner) {
     }
 }
 
-/// Warns when another node has other timeouts of consensus: elections would then begin too early or
-/// too late. Released nodes before this question refuse it.
+/// Warns if a peer uses another Raft timing profile, which would make elections start too early or
+/// too late. Older releases reject this request.
 async fn compare_profiles(inner: &Inner) {
     let (ours, me) = (inner.profile.name(), &inner.me);
     let ask = ControlRequest::Profile(ours.to_owned());

@@ -1,4 +1,4 @@
-//! What this node proposes itself.
+//! Proposals from this node, with forwarding and retries.
 
 use super::negotiation::UNSUPPORTED;
 use super::{AGREE_TIME, Inner, RETRY};
@@ -10,7 +10,7 @@ use std::sync::{Mutex, PoisonError};
 use threat::entropy::mix64;
 use tokio::time::{Instant, sleep, timeout};
 
-/// Who the node is to the control log, which remembers what it was told.
+/// This node's identity as a control log client, which makes its retries idempotent.
 pub(super) struct Asking {
     client: Mutex<Client>,
     sequence: AtomicU64,
@@ -29,8 +29,8 @@ impl Inner {
         Request { client, sequence, command }
     }
 
-    /// Whether the log does not know this node any more, which then asks as a new client from now
-    /// on: the log remembers so many, and each command of an operator is one.
+    /// Returns whether `reply` shows that this client was evicted, and if so switches to a new one.
+    /// Eviction is routine, because each operator command is a separate client.
     pub(super) fn is_forgotten(&self, reply: &Reply) -> bool {
         let Reply::Refused(Refusal::ForgottenClient(gone)) = reply else { return false };
         let mut client = self.asking.client.lock().unwrap_or_else(PoisonError::into_inner);
@@ -40,12 +40,12 @@ impl Inner {
         true
     }
 
-    /// Has a command agreed on.
+    /// Commits a command and returns its reply.
     pub(super) async fn command(&self, command: Command) -> Result<Reply, consensus::Error> {
         let until = Instant::now() + AGREE_TIME;
         loop {
             let reply = self.propose(self.request(command.clone())).await?;
-            // One that is forgotten was refused, so that nothing is done twice.
+            // An evicted client's request was rejected, so retrying cannot apply it twice.
             if !self.is_forgotten(&reply) || Instant::now() > until {
                 return Ok(reply);
             }
@@ -53,7 +53,8 @@ impl Inner {
         }
     }
 
-    /// Proposes here or at the leader, with the same request again until its time is over.
+    /// Proposes a request locally or through the leader, retrying the same request until the
+    /// timeout.
     pub(super) async fn propose(&self, request: Request) -> Result<Reply, consensus::Error> {
         let until = Instant::now() + AGREE_TIME;
         loop {

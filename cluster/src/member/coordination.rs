@@ -1,5 +1,5 @@
-//! Performs what the coordinator decides: tells others that this node is there, renews its leases,
-//! and, while it leads, grants leases and moves workloads.
+//! The coordinator service: sends heartbeats, renews leases and, on the leader, grants leases and
+//! moves workloads.
 
 use super::answers::Failure;
 use super::{Inner, Member};
@@ -18,15 +18,15 @@ use tokio::sync::Notify;
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, timeout};
 
-/// A member's part in the coordination of regions.
+/// A member's coordination state.
 pub(super) struct Part {
     clock: Arc<dyn Clock>,
     coordinator: Mutex<Coordinator>,
     ownership: Ownership,
     fences: Fences,
-    /// Something was learnt that others should hear of at once.
+    /// Triggers an immediate heartbeat.
     news: Notify,
-    /// Something was learnt that the leader should look at.
+    /// Wakes the leader's planning loop.
     duty: Notify,
 }
 
@@ -42,13 +42,13 @@ impl Part {
         }
     }
 
-    /// Where the log is read, too, the log comes first.
+    /// Locks the coordinator. Lock order: the control log first, then this.
     fn coordinator(&self) -> MutexGuard<'_, Coordinator> {
         self.coordinator.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Goes on after a panic. What was being granted may be half there: nothing counts of it, and
-    /// this node, if it leads, waits until all leases of before have lapsed.
+    /// Recovers from a panic. The grants may be inconsistent, so they are discarded, and a leader
+    /// waits for all earlier leases to expire.
     fn mend(&self) {
         if self.coordinator.is_poisoned() {
             self.coordinator.clear_poison();
@@ -57,7 +57,7 @@ impl Part {
     }
 }
 
-/// A node that gets nothing new while this is there.
+/// A guard that keeps a node drained.
 pub(super) struct Leaving<'a> {
     part: &'a Part,
     node: u64,
@@ -70,29 +70,29 @@ impl Drop for Leaving<'_> {
 }
 
 impl Member {
-    /// Who owns what, and what this node may act for.
+    /// Returns the view of workload ownership and local leases.
     pub fn ownership(&self) -> Ownership {
         self.inner.part.ownership.clone()
     }
 
-    /// Refuses what former owners send.
+    /// Returns the fence against former owners.
     pub fn fence(&self) -> Fences {
         self.inner.part.fences.clone()
     }
 
-    /// Whether the node wants workloads: it does from its start on, unless it says otherwise. One
-    /// that wants none keeps what it has.
+    /// Sets whether the node accepts new workloads, which it does by default. It keeps its existing
+    /// ones either way.
     pub fn set_ready(&self, ready: bool) {
         self.inner.part.coordinator().set_ready(ready);
         self.inner.part.news.notify_one();
     }
 
-    /// What the node can bear and what it bears, from now on.
+    /// Sets the capacity and load that the node advertises.
     pub fn set_load(&self, load: Load) {
         self.inner.part.coordinator().set_load(load);
     }
 
-    /// Regions, workloads and leases, as this node sees them.
+    /// Returns this node's view of regions, workloads and leases.
     pub fn regions(&self) -> View {
         self.inner.regions()
     }
@@ -122,7 +122,7 @@ impl Inner {
         }
     }
 
-    /// The node whose certificate the caller has shown.
+    /// Returns the id of the member that the caller's certificate names.
     fn id_of(&self, caller: &Caller) -> Option<u64> {
         let Who::Node { name, region } = &caller.identity.who else { return None };
         let same = |n: &regions::control_log::Node| *n.name == **name && *n.region == **region;
@@ -132,7 +132,7 @@ impl Inner {
         self.consensus.read(look).1
     }
 
-    /// A node that the log does not have is not listened to.
+    /// Handles a heartbeat, ignoring non-members.
     pub(super) fn heard(&self, caller: &Caller, beat: Beat) -> ControlResponse {
         if let Some(from) = self.id_of(caller).filter(|from| *from != self.me.id) {
             let now = self.part.clock.now();
@@ -166,7 +166,7 @@ impl Inner {
         self.grant(node, &renewals).await
     }
 
-    /// Empties a node that is about to leave, and keeps it empty while what this gives is there.
+    /// Drains a node before its removal, and keeps it drained until the guard is dropped.
     pub(super) async fn emptied(&self, node: u64) -> Leaving<'_> {
         self.part.coordinator().set_leaving(node, true);
         let leaving = Leaving { part: &self.part, node };
@@ -182,8 +182,8 @@ impl Inner {
         }
     }
 
-    /// Answers renewals after a majority has said that this node leads still. The term is looked at
-    /// after that: what was granted in another one must not count.
+    /// Decides renewals after a quorum has confirmed the leadership. The term is read afterwards,
+    /// so that grants from another term do not count.
     async fn grant(
         &self,
         node: u64,
@@ -201,7 +201,8 @@ impl Inner {
         Ok(self.consensus.read(answer).1)
     }
 
-    /// Takes note of what is applied; what this node gave up by it goes to the leader.
+    /// Updates all components from the applied state. Returns the released leases to report to the
+    /// leader.
     fn learn(&self) -> Vec<(u32, u64)> {
         let (part, voters) = (&self.part, self.consensus.status().voters);
         let learn = |log: &ControlLog| {
@@ -212,7 +213,7 @@ impl Inner {
         self.consensus.read(learn).1
     }
 
-    /// Asks for the renewals that are due, and takes note of leases that lapsed.
+    /// Sends the renewals that are due and signals expired leases.
     fn renew_leases(self: &Arc<Self>, asked: &mut JoinSet<()>) {
         let due = self.part.ownership.due();
         if !due.is_empty() {
@@ -221,7 +222,7 @@ impl Inner {
         self.part.ownership.notice();
     }
 
-    /// The leader and where it is, as far as this node knows; no address if it is this one.
+    /// Returns the known leader and its address. The address is `None` if this node leads.
     fn leader(&self) -> Option<(u64, Option<String>)> {
         let leader = self.consensus.status().leader?;
         if leader == self.me.id {
@@ -232,7 +233,7 @@ impl Inner {
         Some((leader, Some(self.consensus.read(address).1?)))
     }
 
-    /// What a leader has to see to, each after the other; nothing when it does not lead.
+    /// Plans and proposes placement commands. Does nothing on a follower.
     async fn see_to_duties(&self) {
         let (part, consensus) = (&self.part, &self.consensus);
         let duties = |sure: bool| {
@@ -241,7 +242,7 @@ impl Inner {
         if consensus.leads_in().is_none() || consensus.read(duties(false)).1.is_empty() {
             return;
         }
-        // A leader that was replaced finds out here; the plan is made on all that was answered.
+        // Replan on a linearizable read, which also stops a deposed leader.
         let Ok((_, commands)) = consensus.read_linearizable(ROUND_TIME, duties(true)).await else {
             return;
         };
@@ -252,14 +253,14 @@ impl Inner {
             }
             while let Some(Ok(told)) = asked.join_next().await {
                 match told {
-                    // It is asked for again as a new client.
+                    // The next round retries as a new client.
                     Ok(reply) if self.is_forgotten(&reply) => return,
                     Ok(reply) => {
                         if let Some(refusal) = reply.refusal() {
                             tracing::info!(leader = self.me.id, "overtaken: {refusal}");
                         }
                     }
-                    // What was not done is looked at again.
+                    // The next round replans the remainder.
                     Err(_) => return,
                 }
             }
@@ -267,7 +268,7 @@ impl Inner {
     }
 }
 
-/// Coordinates until consensus has ended.
+/// Runs until consensus stops.
 pub(super) async fn run(inner: Arc<Inner>) {
     inner.part.mend();
     tokio::select! {
@@ -277,11 +278,11 @@ pub(super) async fn run(inner: Arc<Inner>) {
     }
 }
 
-/// Leads whenever this node is the leader.
+/// Runs the leader's planning loop whenever this node leads.
 async fn lead(inner: &Inner) {
     let mut changes = inner.consensus.followed();
     loop {
-        // A grantor waits from when it began, so that it should begin early.
+        // Start the grantor early, because its waiting period runs from its creation.
         if inner.consensus.leads_in().is_some()
             && let Some(term) = inner.consensus.term_led().await
         {
@@ -293,7 +294,7 @@ async fn lead(inner: &Inner) {
         inner.see_to_duties().await;
         let told = async {
             tokio::select! {
-                // In order: a simulation has to run the same way again.
+                // A fixed order keeps simulations deterministic.
                 biased;
                 () = inner.part.duty.notified() => true,
                 changed = changes.changed() => changed.is_ok(),
@@ -305,7 +306,7 @@ async fn lead(inner: &Inner) {
     }
 }
 
-/// Listens for silence, tells others that this node is there, and keeps its leases.
+/// Runs failure detection, heartbeats and lease renewal.
 async fn attend(inner: &Arc<Inner>) {
     let mut changes = inner.consensus.followed();
     let (mut look, mut beat) = (interval(LOOK_EVERY), interval(BEAT_EVERY));
@@ -326,7 +327,7 @@ async fn attend(inner: &Arc<Inner>) {
                     inner.part.news.notify_one();
                     inner.part.duty.notify_one();
                 }
-                // All else that is applied is learnt as it changes.
+                // Other applied changes arrive through `changes`.
                 let (_, applied) = inner.consensus.read(ControlLog::applied);
                 inner.part.ownership.caught_up(applied);
                 inner.renew_leases(&mut asked);
@@ -344,7 +345,7 @@ async fn attend(inner: &Arc<Inner>) {
     }
 }
 
-/// Tells all others that this node is there. Nobody waits for an answer.
+/// Sends a heartbeat to every peer without waiting for responses.
 fn tell_all(inner: &Arc<Inner>, asked: &mut JoinSet<()>) {
     let now = inner.part.clock.now();
     let (_, (beat, others)) = inner.consensus.read(|log| {
@@ -357,13 +358,13 @@ fn tell_all(inner: &Arc<Inner>, asked: &mut JoinSet<()>) {
     for (id, address) in others {
         let (inner, ask) = (Arc::clone(inner), Arc::clone(&ask));
         asked.spawn(async move {
-            // One that does not arrive is what the failure detector is for.
+            // The failure detector handles lost heartbeats.
             let _ = control::ask_node(&inner.fabric, &address, id, &ask, BEAT_TIME).await;
         });
     }
 }
 
-/// Renewals count from when they were made, which was just before.
+/// Sends renewals to the leader. They run from their creation, just before this call.
 async fn renew(inner: Arc<Inner>, renewals: Vec<Renewal>) {
     let answers = match inner.leader() {
         None => return,
@@ -381,7 +382,8 @@ async fn renew(inner: Arc<Inner>, renewals: Vec<Renewal>) {
     }
 }
 
-/// Best effort: where it does not arrive, the next owner waits until the lease has lapsed.
+/// Reports released leases on a best-effort basis. If that fails, the next owner waits for them to
+/// expire.
 async fn give_back(inner: Arc<Inner>, given_up: Vec<(u32, u64)>) {
     match inner.leader() {
         None => {}

@@ -1,4 +1,4 @@
-//! What replication needs of a member.
+//! The replication service: connects finding replication to the membership and the control log.
 
 use super::{Inner, Me};
 use crate::coordinator::limits::ROUND_TIME;
@@ -9,26 +9,26 @@ use regions::threats::collection::Floor;
 use std::sync::{Arc, Weak};
 use tokio::time::sleep;
 
-/// The replication of a node.
+/// Creates a node's replication.
 pub(super) fn replication_of(
     me: &Me,
     storage: Storage,
     wall: Wall,
     fabric: &Arc<Fabric>,
 ) -> Arc<Replication> {
-    // A node that lost its file of threats comes back in another life, so what it wrote before is
-    // never taken for newer than what it writes then.
+    // A node that lost its findings file returns with a new incarnation, so its earlier writes are
+    // never mistaken for newer ones.
     let incarnation = u32::try_from(me.incarnation).unwrap_or(u32::MAX);
     let replica = Replica { node: me.id, incarnation };
     Replication::new(me.name.clone(), replica, storage, wall, Arc::clone(fabric))
 }
 
-/// The members that are there, as the control log has them here.
+/// Returns a callback that reads the members and the floor from the local control log.
 pub(super) fn peers(inner: Weak<Inner>) -> Peers {
     Box::new(move || {
         let Some(inner) = inner.upgrade() else { return Default::default() };
         let (_, known) = inner.consensus.read(|log| {
-            // An id that was given and never used is nobody's yet.
+            // Skip ids that are only reserved.
             let there = log.nodes().present().iter().filter(|(_, n)| n.incarnation > 0);
             let peer = |n: &regions::control_log::Node| Peer {
                 name: n.name.to_string(),
@@ -41,7 +41,7 @@ pub(super) fn peers(inner: Weak<Inner>) -> Peers {
     })
 }
 
-/// Shares threats until their file is closed.
+/// Replicates findings until their storage is closed.
 pub(super) async fn run(inner: Arc<Inner>) {
     tokio::select! {
         biased;
@@ -50,7 +50,7 @@ pub(super) async fn run(inner: Arc<Inner>) {
     }
 }
 
-/// Has closed threats collected, whenever this node leads.
+/// Periodically raises the garbage collection floor while this node leads.
 async fn collect(inner: &Inner) {
     let every = inner.replication.collect_every();
     loop {
@@ -59,12 +59,12 @@ async fn collect(inner: &Inner) {
         if consensus.leads_in().is_none() || replication.raise_floor().is_none() {
             continue;
         }
-        // A leader must have moved to the last floor before it says who is away for the next.
+        // The leader must apply the latest floor before it lists the away members for the next.
         if consensus.read_linearizable(ROUND_TIME, |_| ()).await.is_err() {
             continue;
         }
         let Some(command) = replication.raise_floor() else { continue };
-        // What came of it is seen in the log.
+        // The result takes effect through the control log.
         if let Ok(reply) = consensus.proposal(inner.request(command), ROUND_TIME).await
             && !inner.is_forgotten(&reply)
             && let Some(refusal) = reply.refusal()

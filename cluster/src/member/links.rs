@@ -1,4 +1,4 @@
-//! Consensus over the fabric.
+//! Raft RPCs over the cluster transport.
 
 use super::Inner;
 use crate::consensus::{Answering, Peer, Wire, WireError};
@@ -7,7 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, PoisonError, RwLock};
 use std::time::Duration;
 
-/// The way to other nodes, by id. A node that moved is found where the control log says.
+/// The Raft transport. It resolves node ids through the control log, so it finds nodes that changed
+/// their address.
 pub(super) struct Links {
     fabric: Arc<Fabric>,
     addresses: RwLock<BTreeMap<u64, String>>,
@@ -18,7 +19,7 @@ impl Links {
         Self { fabric, addresses: RwLock::default() }
     }
 
-    /// Learns addresses from the control log, until consensus has ended.
+    /// Tracks addresses in the control log until consensus stops.
     pub(super) async fn follow(&self, inner: &Inner) {
         let mut changes = inner.consensus.followed();
         loop {
@@ -26,7 +27,7 @@ impl Links {
                 let present = log.nodes().present().iter();
                 present.map(|(id, n)| (*id, n.address.to_string())).collect()
             });
-            // Nothing panics while it is held.
+            // Nothing panics while holding this lock.
             *self.addresses.write().unwrap_or_else(PoisonError::into_inner) = known;
             if changes.changed().await.is_err() {
                 return;

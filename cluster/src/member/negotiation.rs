@@ -20,10 +20,11 @@ const PROBE_TIMEOUT: Duration = Duration::from_millis(1_500);
 /// Pause between the leader's surveys while some member is older or unreachable.
 const SURVEY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How a refusal for a missing feature starts. Nodes pass it on as text, which all releases decode.
+/// The prefix of a rejection for a missing feature. Nodes forward it as text, which all releases
+/// can decode.
 pub(super) const UNSUPPORTED: &str = "not every member supports";
 
-/// The members by id, each with its level; none if it did not answer.
+/// Each member by id, with its level or `None` if it did not respond.
 struct Survey(BTreeMap<u64, (Node, Option<Level>)>);
 
 impl Survey {
@@ -39,7 +40,7 @@ impl Survey {
         })
     }
 
-    /// Returns a refusal that names the members that are not known to support `feature`, if any.
+    /// Returns a rejection that lists the members not known to support `feature`, if there are any.
     fn refusal(&self, feature: Feature) -> Option<Refusal> {
         let needed = feature.level();
         let describe = |(node, level): &(Node, Option<Level>)| match level {

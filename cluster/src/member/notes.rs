@@ -1,4 +1,4 @@
-//! What operators change, in the log of the node and in the audit log of the cluster.
+//! Records operator changes in the node's log and the cluster's audit log.
 
 use super::Inner;
 use regions::control_log::Command;
@@ -9,11 +9,11 @@ use std::sync::atomic::Ordering;
 use threat::Text;
 
 impl Inner {
-    /// Notes what somebody changed, or was not let, with what became of it.
+    /// Records a performed or denied change and its outcome.
     pub(super) async fn note(&self, who: &str, change: &str, outcome: &str) {
         tracing::info!(target: "audit", "audit: {who}: {change}: {outcome}");
-        // Nodes of releases without an audit log cannot read entries. Where somebody may sign in to
-        // the API, there are none.
+        // Releases without an audit log cannot decode these entries. Once users or tokens exist, no
+        // such node is a member.
         if self.consensus.read(|log| *log.access() == Access::default()).1 {
             return;
         }
@@ -29,7 +29,7 @@ impl Inner {
     }
 }
 
-/// The name of a change, and the rest.
+/// Splits a change into its leading name and the details.
 fn split(change: &str) -> (&str, &str) {
     let end = change.find(|c: char| !c.is_alphanumeric()).unwrap_or(change.len());
     let end = change.floor_char_boundary(end.min(AUDIT_BYTES / 2));

@@ -1,11 +1,11 @@
-//! What requests need of an operator's role, and the name that changes are recorded under.
+//! The permission that each control request requires, and the attribution of commands to operators.
 
 use crate::control::ControlRequest;
 use crate::fabric::{Permission, Resource};
 use regions::control_log::Command;
 use regions::control_log::limits::EVIDENCE_BYTES;
 
-/// What a request needs.
+/// Returns the permission that a request requires.
 pub(super) fn needed(request: &ControlRequest) -> Permission {
     Permission::Write(match request {
         ControlRequest::Propose(request) => resource(&request.command),
@@ -19,7 +19,7 @@ pub(super) fn needed(request: &ControlRequest) -> Permission {
     })
 }
 
-/// What a command changes.
+/// Returns the resource that a command modifies.
 fn resource(command: &Command) -> Resource {
     match command {
         Command::AddRegion { .. }
@@ -59,7 +59,7 @@ fn resource(command: &Command) -> Resource {
         Command::RequestApproval { .. }
         | Command::Decide { .. }
         | Command::ExpireApproval { .. } => Resource::Approvals,
-        // What a run does in the world is in its state: nodes alone write that.
+        // A run's state determines its external effects, so only nodes should write it.
         Command::WrapKey { .. }
         | Command::DropKey { .. }
         | Command::RaiseFloor { .. }
@@ -68,8 +68,8 @@ fn resource(command: &Command) -> Resource {
     }
 }
 
-/// Writes the name of who asks into a command that has room for one: what it says itself of who
-/// decides is not believed.
+/// Writes the authenticated operator's name into a command, overriding any name that the command
+/// claims.
 pub(super) fn sign(command: &mut Command, name: &str) {
     match command {
         Command::RequestApproval { requester, .. } => *requester = name.into(),

@@ -1,13 +1,13 @@
-//! A node whose files were restored from a copy.
+//! Safe recovery of a node that was restored from a backup.
 //!
-//! It may have acknowledged entries and cast votes since the copy was made, of which it knows
-//! nothing now. Together with another voter that lacks them it would make a majority that undoes
-//! what was acknowledged. So it has no voice until a majority of the voters is there without it:
-//! each entry that it helped to commit is with one of them. It then follows only a leader that they
-//! elect from now on, and votes again once it has what they had.
+//! The node may have acknowledged entries and cast votes after the backup was made. Together with
+//! another voter that lacks those entries, it could form a majority that undoes committed writes.
+//! It therefore stays silent until a majority of the voters is reachable without it, because one of
+//! them has every entry that it helped to commit. It then follows only leaders elected after that
+//! point, and votes again once it has caught up with them.
 //!
-//! Where all voters are there and too many of them come from copies, nobody knows more than they
-//! do together: the one with the longest log stands first.
+//! If all voters are reachable but too many were restored, no better information exists, and the
+//! one with the longest log runs for election first.
 
 use super::{AGREE_TIME, Inner, RETRY, TOLD_EVERY};
 use crate::consensus::{Others, Participation};
@@ -20,37 +20,37 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{Instant, sleep, timeout};
 
-/// The role that a node tells of itself meanwhile.
+/// The role that a node reports during recovery.
 const RESTORED: &str = "restored";
 
-/// Where all come from copies, those with shorter logs stand so much later.
+/// The election delay for restored nodes that do not have the longest log.
 const AFTER_THE_FIRST: Duration = Duration::from_secs(10);
 
-/// What the voters make possible.
+/// The recovery path that the reachable voters allow.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Quorum {
-    /// Too few are there.
+    /// Too few voters are reachable.
     Missing {
-        /// The latest term that they know of.
+        /// The highest known term.
         term: u64,
     },
-    /// A majority is there without this node, and knows what it promised.
+    /// A majority is reachable without this node, so it knows everything that this node promised.
     Without {
-        /// The latest term.
+        /// The highest known term.
         term: u64,
-        /// The end of the longest log among them.
+        /// The last index of the longest log in that majority.
         last_log: u64,
     },
-    /// All are there, but too few whose files are their own.
+    /// All voters are reachable, but too many were restored.
     All {
-        /// The latest term.
+        /// The highest known term.
         term: u64,
-        /// Whether nobody has a longer log than this node.
+        /// Whether no voter has a longer log than this node.
         first: bool,
     },
 }
 
-/// Looks at what a node and the others say; the voters are those of whom has applied most.
+/// Classifies the reachable nodes, using the voter set of the node with the highest applied index.
 fn quorum(me: &NodeStatus, others: &BTreeMap<u64, NodeStatus>) -> Quorum {
     let newest = others.values().chain([me]).max_by_key(|s| s.applied).unwrap_or(me);
     let voters: BTreeSet<u64> = newest.voters.iter().copied().filter(|id| *id != me.id).collect();
@@ -67,7 +67,7 @@ fn quorum(me: &NodeStatus, others: &BTreeMap<u64, NodeStatus>) -> Quorum {
     }
 }
 
-/// Returns when the node takes part as others do, at once if its files are its own.
+/// Returns once the node participates fully, which is immediate unless it was restored.
 pub(super) async fn catch_up(inner: &Inner) {
     let consensus = &inner.consensus;
     let (mut promised, mut all_since, told) = (None, None, Seldom::new(TOLD_EVERY));
@@ -82,7 +82,7 @@ pub(super) async fn catch_up(inner: &Inner) {
         };
         let (Quorum::Missing { term } | Quorum::Without { term, .. } | Quorum::All { term, .. }) =
             seen;
-        // Made once: later leaders are those that are waited for.
+        // Fence only once. Recovery then waits for a leader of a later term.
         if promised.is_none()
             && !matches!(seen, Quorum::Missing { .. })
             && consensus.follows_after(term).await
@@ -115,7 +115,7 @@ pub(super) async fn catch_up(inner: &Inner) {
     }
 }
 
-/// Waits for a while until an entry is applied, which may also be cut off and never be.
+/// Waits for `index` to be applied, with a timeout because that entry may be truncated instead.
 async fn reached(inner: &Inner, index: u64) -> bool {
     let mut applied = inner.consensus.changes();
     let reached = applied.wait_for(|applied| *applied >= index);
@@ -133,7 +133,7 @@ fn tell(me: &str, silent: &BTreeMap<String, String>) {
     );
 }
 
-/// How all nodes are that this one knows or hears of, by id, and why others say nothing.
+/// Queries all transitively known nodes. Returns their statuses by id, and the errors by address.
 async fn hear(inner: &Inner) -> (BTreeMap<u64, NodeStatus>, BTreeMap<String, String>) {
     let mut next: BTreeSet<String> = inner.seeds.iter().cloned().collect();
     next.extend(inner.consensus.status().members.into_values());
@@ -201,7 +201,7 @@ mod tests {
         }
     }
 
-    /// Term, last entry, applied.
+    /// `(term, last log index, applied index)`
     type Log = (u64, u64, u64);
 
     fn seen(me: &NodeStatus, others: &[&NodeStatus]) -> Quorum {
@@ -217,18 +217,18 @@ mod tests {
         assert_eq!(seen(&me, &[]), Quorum::Missing { term: 4 });
         assert_eq!(seen(&me, &[&two]), Quorum::Missing { term: 5 });
         assert_eq!(seen(&me, &[&two, &three_]), Quorum::Without { term: 6, last_log: 14 });
-        // Of copies alone, the longest log begins.
+        // If too many voters were restored, the longest log goes first.
         let copy = status(2, RESTORED, &three, (5, 12, 11));
         assert_eq!(seen(&me, &[&copy, &three_]), Quorum::All { term: 6, first: false });
         let old = status(3, RESTORED, &three, (3, 9, 9));
         assert_eq!(seen(&copy, &[&me, &old]), Quorum::All { term: 5, first: true });
-        // Who votes now is known to whom has applied most.
+        // The node with the highest applied index defines the voter set.
         let moved = status(4, "follower", &[1, 4, 5, 6, 7], (9, 90, 90));
         let more = [5, 6].map(|id| status(id, "follower", &[4], (8, 91, 80)));
         assert_eq!(seen(&me, &[&two, &three_, &moved]), Quorum::Missing { term: 9 });
         let all = [&two, &moved, &more[0], &more[1]];
         assert_eq!(seen(&me, &all), Quorum::Without { term: 9, last_log: 91 });
-        // A cluster of one has nobody to ask.
+        // A single-node cluster has no peers to consult.
         let alone = status(1, RESTORED, &[1], (4, 10, 10));
         assert_eq!(seen(&alone, &[]), Quorum::All { term: 4, first: true });
     }

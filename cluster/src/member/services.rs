@@ -1,5 +1,5 @@
-//! What a member does by itself: loops that somebody else runs, in a node its tree of actors, which
-//! begins those again that fail. What they know stands in the member, so that nothing is lost.
+//! A member's background loops. The caller runs them; in a node, the supervision tree does and
+//! restarts them on failure. Their state lives in the member, so a restart loses nothing.
 
 use super::{Inner, Member, arriving, coordination, gossip};
 use crate::BoxFuture;
@@ -7,27 +7,29 @@ use std::future::pending;
 use std::sync::Arc;
 use tokio::task::JoinSet;
 
-/// A loop with a name.
+/// A named, restartable background loop.
 pub struct Service {
-    /// Its name, unique in a member.
+    /// Unique within a member.
     pub name: &'static str,
     begin: Begin,
 }
 
-/// Begins a loop, which ends only when it cannot go on.
+/// Starts a loop that returns only when it cannot continue.
 type Begin = Arc<dyn Fn() -> BoxFuture<'static, ()> + Send + Sync>;
 
 impl Service {
-    /// Begins the loop anew. The one before must have ended.
+    /// Starts the loop. Any previous run must have ended.
     pub fn begin(&self) -> BoxFuture<'static, ()> {
         (self.begin)()
     }
 }
 
 impl Member {
-    /// What it has to do for as long as it is there; without these it answers, and no more:
-    /// `membership` has it taken in and finds the others, `replication` shares threats, and
-    /// `coordinator` listens for silence, keeps its leases and, while it leads, moves workloads.
+    /// Returns the background loops, without which the member only serves requests:
+    ///
+    /// - `membership` joins the cluster and tracks peer addresses;
+    /// - `replication` replicates findings;
+    /// - `coordinator` detects failures, renews leases and, on the leader, moves workloads.
     pub fn services(&self) -> [Service; 3] {
         [
             self.service("membership", |inner| Box::pin(arriving::run(inner))),
@@ -52,14 +54,16 @@ impl Member {
                         () = run(inner) => return,
                     }
                 }
-                // The member ends, and is let go of. So will whoever runs this.
+                // The member is shutting down and has been released. Wait for the supervisor to
+                // stop too.
                 pending().await
             })
         });
         Service { name, begin }
     }
 
-    /// Runs all of it until what this gives is dropped, for who has no actors; what fails stays so.
+    /// Runs all services without supervision until the returned set is dropped. Failed ones are not
+    /// restarted.
     pub fn attend(&self) -> JoinSet<()> {
         self.services().iter().map(Service::begin).collect()
     }

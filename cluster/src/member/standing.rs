@@ -1,8 +1,8 @@
-//! Who may speak: what a certificate and a greeting say, beside the control log.
+//! Peer authorization: checks a peer's certificate and claimed id against the control log.
 //!
-//! An id is of one name in one region for good, so that a log which knows the id knows whose it is,
-//! however old it is. An id that the log does not have may be of a node that was taken in since:
-//! only consensus, by which the log learns of it, and joining are open to it.
+//! An id is permanently bound to one name and region, so even a stale log can verify any id that it
+//! contains. An unknown id may belong to a recently admitted node. Such a peer may only join and
+//! use Raft, through which this node will learn of it.
 
 use super::Inner;
 use crate::control::ControlRequest;
@@ -12,21 +12,21 @@ use regions::control_log::ControlLog;
 use std::sync::{Arc, Weak};
 use std::time::Duration;
 
-/// Pause between two lines about refusals: peers dial again each second.
+/// Minimum time between log messages about rejections. Peers reconnect every second.
 const TOLD_EVERY: Duration = Duration::from_secs(10);
 
-/// What somebody whose word is taken is.
+/// The kind of an accepted peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Standing {
-    /// A person or a program.
+    /// A user or program.
     Operator,
-    /// A node that the control log has, under this id.
+    /// A node that the control log lists under this id.
     Member,
-    /// A node that the control log does not have, or not under this id.
+    /// A node that the control log does not list under this id.
     Stranger,
 }
 
-/// What somebody is, or why its word is not taken.
+/// Classifies a peer, or returns the reason for rejecting it.
 pub(super) fn standing(log: &ControlLog, caller: &Caller) -> Result<Standing, String> {
     let (id, identity) = (caller.node, &caller.identity);
     let barred = |what: &str, name: &str| {
@@ -44,7 +44,7 @@ pub(super) fn standing(log: &ControlLog, caller: &Caller) -> Result<Standing, St
                 "{identity} says that it is node {id}, which is {} in {}",
                 node.name, node.region
             )),
-            // 0 says that it has none yet.
+            // Id 0 means that the node has none yet.
             None if id != 0 && log.nodes().has_left(id) => Err(format!(
                 "{identity} was node {id}, which was removed for good: delete the folder of its \
                  state and start it again, and it joins anew"
@@ -54,7 +54,7 @@ pub(super) fn standing(log: &ControlLog, caller: &Caller) -> Result<Standing, St
     }
 }
 
-/// Whether who is not known may ask it: how it comes to be known.
+/// Returns whether an unknown node may make this request, which holds for those needed to join.
 pub(super) const fn is_for_strangers(ask: &ControlRequest) -> bool {
     matches!(
         ask,
@@ -65,7 +65,7 @@ pub(super) const fn is_for_strangers(ask: &ControlRequest) -> bool {
     )
 }
 
-/// Judges by what is applied at a node.
+/// A peer authorizer backed by the locally applied control log.
 pub(super) struct ByTheLog {
     inner: Weak<Inner>,
     refusals: Seldom,
@@ -79,14 +79,14 @@ impl ByTheLog {
 
 impl Judge for ByTheLog {
     fn refuses(&self, other: &Caller) -> Option<String> {
-        // A node that has ended answers and asks nothing.
+        // A stopped node neither serves nor sends requests.
         let inner = self.inner.upgrade()?;
         let (_, (reason, known)) = inner.consensus.read(|log| {
             let known = log.nodes().present().contains_key(&inner.me.id);
             (refusal(log, &inner.me.name, other), known)
         });
         let refused = reason?;
-        // A new node has yet to learn who the others are: that is no trouble.
+        // A new node does not know its peers yet, so its rejections are not worth logging.
         if known && let Some(others) = self.refusals.due() {
             let me = &inner.me.name;
             tracing::warn!("{me} refuses: {refused} ({others} refusals before this one)");
@@ -95,9 +95,9 @@ impl Judge for ByTheLog {
     }
 }
 
-/// Why a node of this name takes no word of another on its lane, if so.
+/// Returns the reason why node `me` rejects a peer on the peer's lane, if any.
 fn refusal(log: &ControlLog, me: &str, other: &Caller) -> Option<String> {
-    // By consensus it would learn that it is barred no more.
+    // Raft stays open, so that a barred node can learn that it was unbarred.
     if other.lane != Lane::Raft && log.barred().nodes().contains(me) {
         return Some(format!("{me} is barred, and is of no use to anybody"));
     }
@@ -118,7 +118,7 @@ mod tests {
 
     const LANES: [Lane; 5] = [Lane::Control, Lane::Raft, Lane::Gossip, Lane::Data, Lane::Bulk];
 
-    /// `eu-1` is node 1 in `eu`; node 2 was removed.
+    /// Returns a log in which `eu-1` is node 1 in `eu`, and node 2 was removed.
     fn log() -> ControlLog {
         let mut log = ControlLog::default();
         let join = |node: u64, name: &str| Command::JoinNode {
@@ -138,7 +138,7 @@ mod tests {
         log
     }
 
-    /// The lanes on which a node is refused.
+    /// Returns the lanes on which a node is rejected.
     fn refused(log: &ControlLog, region: &str, name: &str, node: u64) -> Vec<Lane> {
         let identity = Identity::node("acme", region, name).unwrap();
         let caller = |lane| Caller { identity: identity.clone(), node, lane };
@@ -151,14 +151,14 @@ mod tests {
         assert_eq!(refused(&log, "eu", "eu-1", 1), []);
         assert_eq!(refused(&log, "eu", "eu-9", 1), LANES);
         assert_eq!(refused(&log, "us", "eu-1", 1), LANES);
-        // One that was removed is gone, whoever says it.
+        // A removed id is rejected regardless of the name.
         assert_eq!(refused(&log, "eu", "eu-2", 2), LANES);
     }
 
     #[test]
     fn who_is_not_known_yet_may_join_and_tell_what_was_agreed_on() {
-        // The log of a new node has nothing; an old one may lack a node, or know its name from a
-        // former life.
+        // A new node's log is empty. A stale log may lack a node or know its name under an earlier
+        // id.
         let far = [Lane::Gossip, Lane::Data, Lane::Bulk];
         for log in [ControlLog::default(), log()] {
             assert_eq!(refused(&log, "eu", "eu-3", 3), far);

@@ -1,4 +1,4 @@
-//! Whole members within one process: they found a cluster, join it, leave it, come back.
+//! In-process tests of complete members: bootstrap, join, removal and restart.
 
 mod cuts;
 mod identity;
@@ -32,7 +32,7 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
     let ap = world.join("ap-1", "us-1").await;
     assert_eq!((us.status().id, ap.status().id), (2, 3));
     until("three vote", || eu.status().voters.len() == 3).await;
-    // Any node takes commands, and an operator may ask any.
+    // Any node accepts commands, and operators may query any node.
     for member in [&eu, &us, &ap] {
         let reply = member.propose(flag(&member.status().name)).await.unwrap();
         assert_eq!(reply, Reply::Done);
@@ -50,7 +50,7 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
         digests[0] == digests[1] && digests[1] == digests[2]
     })
     .await;
-    // The leader ends; the others go on and keep what was agreed. It comes back by itself.
+    // The leader stops. The others continue with all committed state, and it rejoins on restart.
     let leads = eu.status().leader.unwrap();
     assert_eq!(leads, 1);
     eu.shutdown().await.unwrap();
@@ -62,7 +62,7 @@ async fn nodes_found_a_cluster_join_it_and_survive_its_leader() {
     assert_eq!(eu.status().incarnation, 2);
 }
 
-/// As a voter it would be missed in each majority from then on.
+/// An unreachable voter would weaken every quorum.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn who_cannot_be_reached_is_not_taken_in_and_costs_nobody_the_majority() {
     let world = World::new();
@@ -79,13 +79,13 @@ async fn who_cannot_be_reached_is_not_taken_in_and_costs_nobody_the_majority() {
     timeout(LONG, us.admitted()).await.unwrap();
 }
 
-/// Each command of an operator is of another client, and the log remembers so many.
+/// Each operator command is a separate client, and the reply cache is bounded.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_the_log_has_forgotten_still_proposes() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
     timeout(LONG, eu.admitted()).await.unwrap();
-    // Until then the node proposes by itself, and is not the one that was silent for longest.
+    // Until then the node keeps proposing, so it would not be the longest idle client.
     until("all work has an owner", || {
         let owned = |log: &ControlLog| {
             let all = log.workloads().all();
@@ -104,7 +104,7 @@ async fn a_node_that_the_log_has_forgotten_still_proposes() {
     let refused = eu.inner.propose(known).await.unwrap();
     assert!(matches!(refused, Reply::Refused(Refusal::ForgottenClient(_))), "{refused:?}");
     assert_eq!(eu.propose(flag("node")).await.unwrap(), Reply::Done);
-    // One that joins now knows nothing yet.
+    // A new node starts with an empty log, so its first client is already too old.
     let us = world.join("us-1", "eu-1").await;
     assert_eq!(us.propose(flag("new")).await.unwrap(), Reply::Done);
 }
@@ -115,11 +115,11 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
     let eu = world.node("eu-1", 1, 1, &[]).await;
     timeout(LONG, eu.admitted()).await.unwrap();
     let us = world.join("us-1", "eu-1").await;
-    // The id of a name that is there is not given again.
+    // An existing member's name does not get another id.
     let again = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
     let refused = ask_for_id(&again, &["eu-1".into()], "x", LONG).await;
     assert!(matches!(&refused, Err(Error::Refused(r)) if r.contains("cluster remove us-1")));
-    // An operator cannot join, and is told which names there are.
+    // An operator cannot join. The error for an unknown name lists the members.
     assert!(matches!(
         world.ask(&["us-1"], ControlRequest::Id { address: "x".into() }).await,
         ControlResponse::Refused(_)
@@ -151,7 +151,7 @@ async fn members_are_promoted_demoted_and_removed_by_name() {
     until("one is left", || eu.status().members.len() == 1).await;
     assert_eq!(eu.propose(flag("alone")).await.unwrap(), Reply::Done);
     us.shutdown().await.unwrap();
-    // Its files are lost: it joins anew under another id.
+    // After losing its files, the node joins under a new id.
     std::fs::remove_dir_all(world.path("us-1")).unwrap();
     let us = world.join("us-1", "eu-1").await;
     assert_eq!(us.status().id, 3);
@@ -162,7 +162,7 @@ async fn nodes_that_join_at_once_get_ids_of_their_own() {
     let world = World::new();
     let eu = world.node("eu-1", 1, 1, &[]).await;
     timeout(LONG, eu.admitted()).await.unwrap();
-    // An answer that was lost is given again.
+    // A retry after a lost response gets the same id.
     let us = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
     for _ in 0..2 {
         assert_eq!(ask_for_id(&us, &["eu-1".into()], "us-1", LONG).await.unwrap(), 2);
@@ -186,7 +186,7 @@ async fn who_founds_has_its_id_before_others_ask_for_one() {
     let founding = async {
         sleep(Duration::from_millis(50)).await;
         let member = world.found("eu-1").await;
-        // As while a node opens what its detection keeps.
+        // Simulate the time that a node takes to open its detection state.
         sleep(Duration::from_millis(500)).await;
         member
     };
@@ -194,7 +194,7 @@ async fn who_founds_has_its_id_before_others_ask_for_one() {
     assert_eq!((id.unwrap(), eu.status().members[&1].name.as_str()), (2, "eu-1"));
 }
 
-/// A node that is the only one it knows may look for others before it has seen that it leads.
+/// A node without known peers may look for a leader before it notices that it leads.
 #[tokio::test]
 async fn who_knows_no_address_is_told_so_at_once() {
     let world = World::new();

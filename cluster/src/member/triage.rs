@@ -8,7 +8,7 @@ use crate::control::{self, CONFLICT, ControlRequest, ControlResponse, UNDECODABL
 use crate::replication::{Record, Said};
 
 impl Inner {
-    /// Applies `said` unless the finding's triage has changed since the caller read `seen`.
+    /// Applies `update` unless the finding's triage has changed since the caller read `seen`.
     pub(super) async fn triage_if_unchanged(
         &self,
         seen: Box<Record>,

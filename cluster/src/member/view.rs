@@ -1,4 +1,4 @@
-//! A node's part as the rest of its process sees it, which does not keep it from ending.
+//! A weak handle to a member, for the rest of the process. It does not block shutdown.
 
 use super::Inner;
 use crate::BoxFuture;
@@ -11,34 +11,34 @@ use std::sync::Weak;
 use std::sync::atomic::Ordering;
 use tokio::sync::watch;
 
-/// What is applied at a node, for as long as it is there.
+/// A weak handle for reading the control log and proposing commands.
 #[derive(Clone)]
 pub struct View(pub(super) Weak<Inner>);
 
 impl View {
-    /// Reads it; nothing once the node has ended.
+    /// Reads the locally applied state. Returns `None` after shutdown.
     pub fn read<R>(&self, look: impl FnOnce(&ControlLog) -> R) -> Option<R> {
         Some(self.0.upgrade()?.consensus.read(look).1)
     }
 
-    /// Returns whether every member is known to support `feature`. Other nodes may learn it a
-    /// moment earlier, so use it to choose what to send, never what to accept.
+    /// Returns whether every member is known to support `feature`. Other nodes may learn this
+    /// slightly earlier, so use it to gate sending, never receiving.
     pub fn supports(&self, feature: Feature) -> bool {
         self.0.upgrade().is_some_and(|inner| inner.supports(feature))
     }
 
-    /// Tells of each change that nodes act on by themselves, as on members, owners and models;
-    /// not of flags, keys and approvals.
+    /// Subscribes to the changes that nodes react to, such as members, owners and models. Flags,
+    /// keys and approvals are not signaled.
     pub fn changes(&self) -> Option<watch::Receiver<u64>> {
         Some(self.0.upgrade()?.consensus.followed())
     }
 
-    /// How the node is, without the digest of its control log.
+    /// Returns the node's status without the control log's digest.
     pub fn status(&self) -> Option<NodeStatus> {
         Some(self.0.upgrade()?.status(false))
     }
 
-    /// Regions, workloads and leases, as the node sees them.
+    /// Returns the node's view of regions, workloads and leases.
     pub fn regions(&self) -> Option<coordinator::View> {
         Some(self.0.upgrade()?.regions())
     }
@@ -59,17 +59,16 @@ impl View {
         gate.map(|gate| gate.counts()).map_or(0, |counts| counts.pushed_out + counts.no_room)
     }
 
-    /// Whether this node leads.
     pub fn leads(&self) -> bool {
         self.leads_in().is_some()
     }
 
-    /// The term in which this node leads, if it does.
+    /// Returns the term in which this node leads, if any.
     pub fn leads_in(&self) -> Option<u64> {
         self.0.upgrade()?.consensus.leads_in()
     }
 
-    /// Where the leader listens, if one is known.
+    /// Returns the leader's address, if known.
     pub fn leader(&self) -> Option<String> {
         let inner = self.0.upgrade()?;
         let status = inner.consensus.status();
@@ -78,10 +77,10 @@ impl View {
         inner.consensus.read(known).1.or_else(|| status.members.get(&id).cloned())
     }
 
-    /// Proposes a command, wherever the leader is, and gives its reply.
+    /// Proposes a command, forwarding it to the leader if necessary, and returns its reply.
     ///
     /// # Errors
-    /// As [`Member::propose`](super::Member::propose); [`Error::Stopped`] once the node has ended.
+    /// See [`Member::propose`](super::Member::propose). Returns [`Error::Stopped`] after shutdown.
     pub fn propose(&self, command: Command) -> BoxFuture<'_, Result<Reply, Error>> {
         Box::pin(async move {
             match self.0.upgrade() {
@@ -91,7 +90,7 @@ impl View {
         })
     }
 
-    /// Notes what somebody changed, or was not let, with what became of it.
+    /// Records a performed or denied change and its outcome in the audit log.
     pub fn note<'a>(
         &'a self,
         who: &'a str,

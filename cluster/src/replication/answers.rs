@@ -1,4 +1,4 @@
-//! What a node answers on the lane of gossip.
+//! The request handlers of the gossip lane.
 
 use super::wire::{self, Gossip, Heard};
 use super::{Error, Held, Replication};
@@ -19,7 +19,7 @@ impl Replication {
         self.counters.invalid.fetch_add(records, Ordering::Relaxed);
     }
 
-    /// The answer to what another node says. Nothing of who is no member is taken.
+    /// Serves a gossip request. Non-members are rejected.
     pub async fn answer(&self, caller: &Caller, request: &[u8]) -> Vec<u8> {
         let heard = if self.is_member(caller) {
             self.hear(caller, request).await

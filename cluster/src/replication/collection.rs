@@ -1,5 +1,5 @@
-//! What a node does about closed threats: moves to the floor that is agreed on, and, for who leads,
-//! says which one should be next. What is safe about it stands in [`regions::threats::collection`].
+//! Drives garbage collection: applies committed floors and, on the leader, chooses the next one.
+//! See [`regions::findings::gc`] for the safety argument.
 
 use super::limits::{COLLECT_AT_LEAST, COLLECT_AT_MOST};
 use super::peers::Around;
@@ -13,8 +13,8 @@ use threat::ThreatId;
 use threat::lock;
 
 impl Replication {
-    /// Moves to the floor that the control log has here; whether that is another one. What is
-    /// removed by it leaves the disk with the next commit.
+    /// Applies the floor from the local control log and returns whether it advanced. Removed
+    /// records leave the disk with the next commit.
     pub(super) fn settle(&self, around: &Around) -> bool {
         let Some(floor) = &around.floor else { return false };
         let mut held = lock(&self.held);
@@ -24,7 +24,7 @@ impl Replication {
             return false;
         }
         removed.retain(|(id, _)| held.state.get(*id).is_none());
-        // What is said from now on lies above it, whatever the clock here says.
+        // Later stamps must lie above the floor, regardless of the local clock.
         held.clock.pass(floor.at);
         let Collected { collected, kept, .. } = held.state.collected();
         let (collected, kept) = (collected - before.collected, kept - before.kept);
@@ -36,7 +36,8 @@ impl Replication {
         true
     }
 
-    /// What a new floor may remove for good, with the last word on each, where somebody looks on.
+    /// Returns the findings that a new floor might remove, with their last stamps, if there is an
+    /// observer.
     fn watched(&self, state: &ThreatState, floor: &Floor) -> Vec<(ThreatId, Stamp)> {
         if self.watch.is_none() || state.floor() >= Some(floor.at) {
             return Vec::new();
@@ -45,8 +46,8 @@ impl Replication {
         closed.filter_map(|r| Some((r.id, r.handling().and_then(Handling::last)?))).collect()
     }
 
-    /// What to ask of the control log so that closed threats go, if anything. Ask it of who leads,
-    /// once it has applied all that was agreed on before.
+    /// Returns the command that raises the floor, if one is due. Call this on the leader after it
+    /// has applied all committed entries.
     pub fn raise_floor(&self) -> Option<Command> {
         let around = self.around();
         self.settle(&around);
@@ -56,13 +57,13 @@ impl Replication {
         Some(Command::RaiseFloor { expected: held.state.floor(), floor })
     }
 
-    /// Time between two looks for what [`Self::raise_floor`] says.
+    /// Returns the interval at which to call [`Self::next_floor_command`].
     pub fn collect_every(&self) -> Duration {
         let part = self.retention / regions::threats::limits::FLOOR_STEPS;
         part.clamp(COLLECT_AT_LEAST, COLLECT_AT_MOST)
     }
 
-    /// Whether what another node says was said above the floor of this one.
+    /// Checks that a peer's message was sent under the local floor.
     pub(super) fn same_floor(
         theirs: Option<threat::Timestamp>,
         held: &super::Held,

@@ -1,5 +1,5 @@
-//! `threats.redb`: each record under its id, when removed ones were closed, and what other nodes
-//! are known to have. A commit is on the disk before anything is answered.
+//! `threats.redb`: the records by id, the tombstones, and the peers' acknowledgments. Every commit
+//! is durable before it is acknowledged.
 
 use super::Error;
 use super::limits::CACHE_BYTES;
@@ -13,18 +13,18 @@ use store::{Result, record};
 use threat::ThreatId;
 
 const THREATS: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
-/// Under [`MARKS_KEY`]: what is known of others, and the floor.
+/// The garbage collection metadata, stored under [`GC_METADATA_KEY`].
 const MARKS: TableDefinition<u8, &[u8]> = TableDefinition::new("marks");
 const MARKS_KEY: u8 = 0;
 const MARKS_VERSION: u8 = 1;
-/// When closed threats were closed that are removed, by id.
+/// The closing stamp of each collected finding, by id.
 const TOMBSTONES: TableDefinition<u128, &[u8]> = TableDefinition::new("tombstones");
 const TOMBSTONE_VERSION: u8 = 1;
 const SCHEMA: Schema = Schema { first: 1, steps: &[number, remember], create };
 
-/// The version of the records: with the number of their last change.
+/// The record version with a sequence number.
 const VERSION: u8 = 2;
-/// The version of those without.
+/// The record version without one.
 const UNNUMBERED: u8 = 1;
 
 fn create(txn: &WriteTransaction) -> Result<()> {
@@ -34,7 +34,8 @@ fn create(txn: &WriteTransaction) -> Result<()> {
     Ok(())
 }
 
-/// 1 → 2: each record gets a number, the least one. No node is known to have any of them.
+/// Migrates schema 1 to 2: gives each record sequence number 0. No peer has acknowledged any of
+/// them.
 fn number(txn: &WriteTransaction) -> Result<()> {
     let mut table = txn.open_table(THREATS)?;
     let mut keys = Vec::new();
@@ -53,40 +54,37 @@ fn number(txn: &WriteTransaction) -> Result<()> {
     Ok(())
 }
 
-/// 2 → 3: removed threats leave a tombstone from now on.
+/// Migrates schema 2 to 3: adds the tombstone table.
 fn remember(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(TOMBSTONES)?;
     Ok(())
 }
 
-/// A record as it lies on the disk, and its key.
+/// A key and its sealed record.
 pub(super) type Sealed = (u128, Vec<u8>);
 
-/// What one commit brings to the disk.
+/// The contents of one commit.
 #[derive(Default)]
 pub(super) struct Changes {
-    /// What was removed, or is there again. Their records go before any is stored.
+    /// Tombstone changes. Their records are deleted before `records` are written.
     pub buried: Tombstones,
-    /// To be stored.
     pub records: Vec<Sealed>,
-    /// To be stored, if anything.
     pub marks: Option<Marks>,
 }
 
 impl Changes {
-    /// Whether there is nothing to do.
     pub fn is_empty(&self) -> bool {
         self.buried.is_empty() && self.records.is_empty() && self.marks.is_none()
     }
 }
 
-/// Seals a record.
+/// Seals a record with its sequence number.
 pub(super) fn seal(threat: &Record, sequence: u64) -> Result<Sealed> {
     let key = threat.id.0;
     Ok((key, record::seal(VERSION, &key.to_be_bytes(), &(sequence, threat))?))
 }
 
-/// The file.
+/// The findings database.
 pub(super) struct ThreatDisk(Database);
 
 impl ThreatDisk {
@@ -98,7 +96,7 @@ impl ThreatDisk {
         Ok(Self(Database::with_backend(backend, &SCHEMA)?))
     }
 
-    /// Stores all of it or none, and returns when it is on the disk.
+    /// Commits the changes atomically and durably.
     pub fn store(&self, changes: &Changes) -> Result<()> {
         self.0.write(true, |txn| {
             let mut table = txn.open_table(THREATS)?;
@@ -125,7 +123,7 @@ impl ThreatDisk {
         })
     }
 
-    /// Puts all that is stored into a state; the latest stamp therein.
+    /// Loads everything into `state` and returns the latest stamp.
     pub fn load(&self, state: &mut ThreatState) -> std::result::Result<Stamp, Error> {
         let corrupt = |what: String| store::Error::Corrupt { what };
         let mut read = || -> Result<Stamp> {
@@ -135,7 +133,7 @@ impl ThreatDisk {
                 Some(stored) => record::open("marks", MARKS_VERSION, &[MARKS_KEY], stored.value())?,
                 None => Marks::default(),
             };
-            // All at once: a map that grows in order has nodes that are half empty.
+            // Collect first and build in bulk: inserting in order leaves B-tree nodes half empty.
             let mut tombstones = Vec::new();
             for entry in txn.open_table(TOMBSTONES)?.iter()? {
                 let (key, stored) = entry?;
@@ -167,7 +165,7 @@ mod tests {
     use regions::threats::Count;
     use store::sim::SimDisk;
 
-    /// Schema 1: records without a number, and no marks.
+    /// Creates schema 1, which has no sequence numbers or metadata.
     fn first(txn: &WriteTransaction) -> Result<()> {
         let mut table = txn.open_table(THREATS)?;
         for n in 0..3 {
@@ -191,7 +189,7 @@ mod tests {
         };
         let (file, mut state) = open();
         assert_eq!((state.len(), state.get(threat(2).id)), (3, Some(&threat(2))));
-        // Nobody is known to have any of them until a comparison went through.
+        // No peer has acknowledged anything until a sync completes.
         state.told(2, state.mark(Timestamp::from_micros(9)), Timestamp::from_micros(9));
         let mut grown = threat(1);
         grown.count(Count { source: 9, segment: 0, offset: 1, verdicts: 1 });

@@ -1,4 +1,4 @@
-//! What is made here: records of this node's detection, and what people say to it.
+//! Local writes: findings from this node's detection, and triage updates.
 
 use super::limits::{TOLD_BYTES, TOLD_RECORDS};
 use super::wire::{self, Gossip};
@@ -19,11 +19,12 @@ impl Replication {
         lock(&self.held).state.merged()
     }
 
-    /// Joins records that were made here, and returns once they are on this node's disk. Others are
-    /// told soon.
+    /// Merges locally created records and returns once they are durable here. Peers receive them
+    /// asynchronously.
     ///
     /// # Errors
-    /// [`Error::NotTaken`] after the others are on the disk, [`Error::Stopped`].
+    /// Returns [`Error::NotAccepted`] after the accepted records are durable, or
+    /// [`Error::Stopped`].
     pub fn fold(&self, records: Vec<Record>) -> BoxFuture<'_, Result<(), Error>> {
         Box::pin(async move {
             let (mut no_room, mut refused, mut first) = (0, 0, None);
@@ -48,12 +49,12 @@ impl Replication {
         })
     }
 
-    /// As [`Self::fold`], and returns once `need` of these other nodes have the records on their
-    /// disks, too; gives their ids.
+    /// Like [`Self::merge`], but also waits until `need` of `peers` have stored the records, and
+    /// returns their ids.
     ///
     /// # Errors
-    /// As [`Self::fold`], and [`Error::NotEnough`] when they do not within that time, or cannot any
-    /// more.
+    /// See [`Self::merge`]. Returns [`Error::TooFewReplicas`] if too few peers succeed within the
+    /// timeout.
     pub fn fold_replicated<'a>(
         self: &'a Arc<Self>,
         records: Vec<Record>,
@@ -85,7 +86,7 @@ impl Replication {
             };
             let (folded, _) = tokio::join!(self.fold(records), timeout_at(until, enough));
             folded?;
-            // The rest goes on: what was sent already does good there.
+            // Let the remaining pushes finish, since they are still useful.
             tasks.detach_all();
             if durable.len() < need {
                 return Err(Error::NotEnough { durable, need, within });
@@ -94,7 +95,7 @@ impl Replication {
         })
     }
 
-    /// Pushes records to a node, until they are on its disk; gives its id.
+    /// Pushes the frames to a peer, and returns its id once they are durable there.
     async fn keep(
         self: Arc<Self>,
         id: u64,
@@ -108,10 +109,10 @@ impl Replication {
         Ok(id)
     }
 
-    /// Writes what a person says of a threat; the record as it is then, on this node's disk.
+    /// Applies a triage update and returns the resulting record once it is durable here.
     ///
     /// # Errors
-    /// [`Error::Record`], [`Error::Stopped`], [`Error::NotTaken`].
+    /// Returns [`Error::Record`], [`Error::Stopped`] or [`Error::NotAccepted`].
     pub fn handle<'a>(
         &'a self,
         id: ThreatId,
@@ -134,7 +135,7 @@ impl Replication {
     }
 }
 
-/// Records in messages of their own, each within its limits.
+/// Splits records into batches within the message limits.
 pub fn parts(records: &[Record]) -> Vec<&[Record]> {
     let (mut all, mut from, mut bytes) = (Vec::new(), 0, 0);
     for (at, record) in records.iter().enumerate() {

@@ -1,4 +1,4 @@
-//! Sends what changed and compares, as [`regions::gossip`] says, until the task is ended.
+//! The gossip loop: pushes changes and runs anti-entropy as [`regions::gossip`] schedules them.
 
 use super::limits::{
     ASK_TIME, BATCHES, REPAIR_BYTES_A_SECOND, TELL_EVERY, TOLD_BYTES, TOLD_RECORDS,
@@ -18,10 +18,10 @@ use threat::{Timestamp, lock};
 use tokio::task::JoinSet;
 use tokio::time::{MissedTickBehavior, interval, sleep};
 
-/// `seed` draws the nodes to compare with, and when.
+/// Runs the loop. `seed` determines the timing and peers of random syncs.
 pub(super) async fn run(own: Arc<Replication>, seed: u64) {
     let mut rng = Rng::fork(seed, "gossip");
-    // What an earlier run had on its way got lost with it: all are compared with anew.
+    // A previous run's in-flight messages are lost, so sync with every peer again.
     *lock(&own.links) = Links::default();
     let mut tasks = JoinSet::new();
     let mut tick = interval(TELL_EVERY);
@@ -30,7 +30,7 @@ pub(super) async fn run(own: Arc<Replication>, seed: u64) {
         tick.tick().await;
         while tasks.try_join_next().is_some() {}
         let around = own.around();
-        // A disk that fails ends the node by itself.
+        // A disk failure stops the node through the fatal handler.
         if own.settle(&around) && own.writer.stored().await.is_err() {
             return;
         }
@@ -46,7 +46,7 @@ pub(super) async fn run(own: Arc<Replication>, seed: u64) {
 }
 
 impl Replication {
-    /// Sends what changed to all that answer and are not behind.
+    /// Pushes changed records to every reachable peer that has a free slot.
     fn tell(self: &Arc<Self>, peers: &BTreeMap<u64, Peer>, tasks: &mut JoinSet<()>) {
         for _ in 0..BATCHES {
             let (floor, records) = {
@@ -56,7 +56,7 @@ impl Replication {
             if records.is_empty() {
                 return;
             }
-            // Records within their limits have bytes.
+            // Cannot fail for records within their limits.
             let Ok(body) = wire::encode(&Gossip::Records { floor, records }) else { return };
             for (&id, peer) in peers {
                 if lock(&self.links).may_send(id) {
@@ -73,7 +73,7 @@ impl Replication {
         }
     }
 
-    /// Compares with a node and repairs both.
+    /// Runs an anti-entropy session with one peer.
     async fn compare(self: Arc<Self>, id: u64, address: String) {
         let mut comparison = Comparison::new(self.id(), id);
         loop {
@@ -89,7 +89,8 @@ impl Replication {
         lock(&self.links).end(id, self.steady());
     }
 
-    /// One round; the pause after which another one follows, if any does.
+    /// Runs one round. Returns the rate-limiting pause before the next, or `None` if the session is
+    /// over.
     async fn round(
         &self,
         comparison: &mut Comparison,
@@ -118,7 +119,7 @@ impl Replication {
             let replied = comparison.replied(&mut lock(&self.links), reply, steady);
             let Some(messages) = replied else { return Ok(None) };
             if repairs.is_none() && !messages.is_empty() {
-                // Never closed.
+                // The semaphore is never closed.
                 repairs = self.repairs.acquire().await.ok();
             }
             for message in messages {
@@ -131,8 +132,8 @@ impl Replication {
         Ok(again.then_some(pause))
     }
 
-    /// Takes one message of a comparison; the reply, once all that is known here is on the disk:
-    /// who hears that both know the same relies on it.
+    /// Processes one anti-entropy message. It replies only once the local state is durable, because
+    /// the peer treats the reply as an acknowledgment.
     pub(super) async fn step(
         &self,
         floor: Option<Timestamp>,
@@ -154,7 +155,7 @@ impl Replication {
         Ok(Reply::new(answer, wall))
     }
 
-    /// Pushes records to a node, until they are on its disk.
+    /// Pushes records to a peer and waits until they are durable there.
     pub(super) async fn push(
         &self,
         id: u64,
@@ -170,7 +171,7 @@ impl Replication {
         }
     }
 
-    /// Asks a node and gives the bytes of its answer.
+    /// Sends a request and returns the raw response.
     async fn ask_bytes(
         &self,
         id: u64,

@@ -1,4 +1,4 @@
-//! The other members, as this node reaches them and as people see them.
+//! The peers of a replica.
 
 use super::status::PeerStatus;
 use regions::gossip::Link;
@@ -6,32 +6,29 @@ use regions::threats::collection::Floor;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// Another member.
+/// The name and address of another member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// Its name, as its certificate must say.
+    /// Must match the peer's certificate.
     pub name: String,
-    /// Where it listens.
     pub address: String,
 }
 
-/// The other members, and what is agreed on about closed threats.
+/// The members and the garbage collection floor, as recorded in the control log.
 #[derive(Clone, Debug, Default)]
 pub struct Around {
-    /// By id.
     pub peers: BTreeMap<u64, Peer>,
-    /// Below which floor they are gone.
     pub floor: Option<Floor>,
 }
 
 impl Around {
-    /// Who they are.
+    /// Returns the ids of the peers.
     pub(super) fn members(&self) -> BTreeSet<u64> {
         self.peers.keys().copied().collect()
     }
 }
 
-/// The link to one, for people.
+/// Summarizes a link for operators.
 pub(super) fn status(link: &Link, now: Duration) -> PeerStatus {
     PeerStatus {
         answers: link.answers,

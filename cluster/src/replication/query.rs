@@ -1,4 +1,4 @@
-//! What an operator wants to see of the threats.
+//! Queries over the replicated findings.
 
 use super::Replication;
 use super::limits::{PAGE, PAGE_BYTES};
@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use threat::lock;
 use threat::{Classification, Severity, ThreatId, Timestamp};
 
-/// Where a threat stands in a list: the gravest first, of those the latest.
+/// The sort key of a listing: most severe first, then most recent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Rank {
     gravity: Reverse<Severity>,
@@ -20,27 +20,26 @@ pub struct Rank {
 }
 
 impl Rank {
-    /// The rank of a record.
     pub fn of(record: &Record) -> Self {
         let (gravity, last_seen) = (Reverse(record.gravity()), Reverse(record.last_seen));
         Self { gravity, last_seen, id: record.id }
     }
 }
 
-/// Which threats to list.
+/// The filter and page position of a listing.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Query {
-    /// Ids from one to another, both included.
+    /// An inclusive id range.
     pub ids: (ThreatId, ThreatId),
-    /// At least so grave.
+    /// The minimum effective severity.
     pub severity: Option<Severity>,
-    /// Not closed.
+    /// Whether to exclude closed findings.
     pub open: bool,
-    /// Whose text holds this one.
+    /// A substring of the entity's text.
     pub entity: Option<String>,
-    /// After the last one of the page before.
+    /// The rank of the last record on the previous page.
     pub after: Option<Rank>,
-    /// At most so many.
+    /// Maximum number of records to return.
     pub most: u32,
 }
 
@@ -52,7 +51,7 @@ impl Default for Query {
 }
 
 impl Query {
-    /// Whether it asks for this threat, whatever was on earlier pages.
+    /// Returns whether a record matches the filter, ignoring the page position.
     pub fn holds(&self, record: &Record) -> bool {
         (self.ids.0..=self.ids.1).contains(&record.id)
             && self.severity.is_none_or(|least| record.gravity() >= least)
@@ -61,22 +60,22 @@ impl Query {
     }
 }
 
-/// Threats, and how many there are.
+/// One page of findings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Page {
-    /// The node that was asked.
+    /// The name of the responding node.
     pub node: String,
-    /// By rank.
+    /// Sorted by rank.
     pub records: Vec<Record>,
-    /// All that the query asks for after the page before, these and those of later pages.
+    /// Number of matches on this and all later pages.
     pub matching: u64,
-    /// All that the node knows.
+    /// Total number of findings in the replica.
     pub known: u64,
 }
 
 impl Replication {
-    /// The threats that an analyst classified, or whose classification was taken back, and when.
-    /// The state is looked through in pieces, as in [`Self::list`].
+    /// Returns each finding whose classification was set or cleared, with the time of that change.
+    /// It scans incrementally, like [`Self::list`].
     pub fn classified(&self) -> BoxFuture<'_, Vec<(ThreatId, Option<Classification>, Timestamp)>> {
         Box::pin(async move {
             let mut all = Vec::new();
@@ -96,7 +95,7 @@ impl Replication {
         })
     }
 
-    /// Shows all threats to somebody, in pieces between which others get to them.
+    /// Calls `f` for every finding, releasing the lock between partitions.
     pub fn each<'a>(&'a self, mut look: impl FnMut(&Record) + Send + 'a) -> BoxFuture<'a, ()> {
         Box::pin(async move {
             for partition in 0..=u8::MAX {
@@ -108,25 +107,26 @@ impl Replication {
         })
     }
 
-    /// A number that is another one once a threat has changed.
+    /// Returns a digest that changes whenever a finding does.
     pub fn digest(&self) -> u64 {
         lock(&self.held).state.digests().all()
     }
 
-    /// The first threats that a query asks for. The state is looked through in pieces, between
-    /// which others get to it: what changes meanwhile is in the list as it was or as it is.
+    /// Returns the first page of matches. The lock is released between partitions, so a
+    /// concurrently changed finding appears in either version.
     pub fn list<'a>(&'a self, query: &'a Query) -> BoxFuture<'a, Page> {
         self.page(query, |_| true)
     }
 
-    /// The same of the threats that an analyst classified.
+    /// Like [`Self::list`], but only for classified findings.
     pub fn labelled<'a>(&'a self, query: &'a Query) -> BoxFuture<'a, Page> {
         let word =
             |r: &Record| r.handling().and_then(|h| h.classification.get()).copied().flatten();
         self.page(query, move |record| word(record).is_some())
     }
 
-    /// The same of the threats that the records of a log tell of which begin at `start` or later.
+    /// Like [`Self::list`], but only for findings that log `source` contributed to from offset
+    /// `start` onward.
     pub fn found_in<'a>(
         &'a self,
         source: u64,
@@ -158,7 +158,7 @@ impl Replication {
                             continue;
                         }
                         matching += 1;
-                        // Cloned only if it may be in the list.
+                        // Clone only the records that may end up on the page.
                         if best.len() < most
                             || best.last_key_value().is_some_and(|(l, _)| rank < *l)
                         {

@@ -1,58 +1,57 @@
-//! How it is with the replicated threats of a node.
+//! Replication status, for operators.
 
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::Timestamp;
 
-/// How it is with the replicated threats of a node, as it sees it.
+/// The status of one node's replica of the findings. Counters run from startup.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ThreatsStatus {
-    /// Threats known.
+    /// Number of findings.
     pub records: u64,
-    /// Their bytes, encoded.
+    /// Their total encoded size.
     pub bytes: u64,
-    /// The digest of all, in hexadecimal: equal on nodes that know the same.
+    /// The hex digest of the replica, which is equal on converged nodes.
     pub digest: String,
-    /// Records, or growth of known ones, for which there was no room.
+    /// Records and updates dropped for lack of room.
     pub turned_away: u64,
-    /// Records of others that no honest node makes, and messages that are none or of strangers.
+    /// Invalid records from peers, malformed messages, and messages from non-members.
     pub refused: u64,
-    /// Below what closed threats are gone, as all nodes agree; nothing before any was.
+    /// The garbage collection floor, or `None` before the first collection.
     pub floor: Option<Timestamp>,
-    /// Closed threats that were removed since the start, since all nodes have them.
+    /// Closed findings removed because all nodes have them.
     pub collected: u64,
-    /// Those that were kept for one more floor, since not all nodes are known to have them.
+    /// Closed findings retained for one more floor because some node may lack them.
     pub kept: u64,
-    /// Threats that came back after they were removed, and were closed again.
+    /// Collected findings that reappeared and were closed again.
     pub closed_again: u64,
-    /// Threats of others that lie below the floor, and were refused.
+    /// Records rejected for being below the floor.
     pub below_floor: u64,
-    /// Messages under another floor, which were refused.
+    /// Messages rejected for a different floor.
     pub other_floor: u64,
-    /// Changed here and not yet told to others.
+    /// Local changes not yet pushed to peers.
     pub untold: u64,
-    /// Changed and not yet on the disk.
+    /// Changes not yet persisted.
     pub unstored: u64,
-    /// Records of others that were new or added something, since the start.
+    /// Records from peers that were new or changed an existing record.
     pub taken: u64,
-    /// Bytes sent to others since the start, answers included.
+    /// Bytes sent to peers, including responses.
     pub sent_bytes: u64,
-    /// The other members, by id.
+    /// The link to each peer, by id.
     pub peers: BTreeMap<u64, PeerStatus>,
 }
 
-/// How it is with one other node, as this one sees it.
+/// The status of the gossip link to one peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PeerStatus {
-    /// Whether it answered when it was last asked.
+    /// Whether the peer responded to the last request.
     pub answers: bool,
-    /// Milliseconds since the two last compared what they know; nothing until they did.
+    /// Milliseconds since the last sync, or `None` before the first.
     pub compared_ms_ago: Option<u64>,
-    /// Whether they then knew the same.
+    /// Whether that sync found the replicas equal.
     pub equal: bool,
-    /// Batches that were not told to it, since others were on their way or got lost. Comparing
-    /// finds what was in them.
+    /// Pushes that were skipped or lost. Anti-entropy repairs them.
     pub untold_batches: u64,
-    /// Why it does not answer, if it does not.
+    /// The error that made the peer unreachable.
     pub trouble: Option<String>,
 }

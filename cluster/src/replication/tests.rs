@@ -33,7 +33,8 @@ fn run<T>(future: impl Future<Output = T>) -> T {
     tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap().block_on(future)
 }
 
-/// Whatever is cut when: what a fold acknowledged is there, and nothing that nobody folded.
+/// After a power loss at any point, all acknowledged records exist, and no others than those
+/// written.
 #[test]
 fn what_a_fold_acknowledged_survives_power_cuts() {
     let fabric = fabric();
@@ -65,7 +66,7 @@ fn what_a_fold_acknowledged_survives_power_cuts() {
                 }
                 acknowledged += u64::from(count);
             }
-            // What is closed takes nothing more.
+            // A failed replica rejects further writes.
             assert!(run(own.fold(vec![record(0)])).is_err());
             drop(own);
             disk.power_cut();
@@ -100,7 +101,7 @@ fn a_corrupt_file_is_refused_with_what_to_do() {
     });
     let path = folder.path().join(FILE);
     let whole = std::fs::read(&path).unwrap();
-    // Behind the version: as it stands in the record.
+    // Skip the version byte to get the entity as it appears inside the record.
     let entity = &codec::encode(0, &record(77).entity).unwrap()[1..];
     let at = whole.windows(entity.len()).position(|w| w == entity).unwrap() + entity.len() - 1;
     let mut bytes = whole.clone();
@@ -124,7 +125,7 @@ async fn one_bad_record_keeps_none_of_the_others_out() {
     assert!(matches!(error, Error::NotTaken { no_room: 0, refused: 1, first: Some(_) }));
     assert!(error.to_string().contains("score"), "{error}");
     assert_eq!((own.status().records, own.status().unstored), (2, 0));
-    // Who folds for others and knows of none is told so at once.
+    // Without known peers, a replicated write fails immediately.
     let none = own.fold_replicated(vec![record(3)], &[2, 3], 1, Duration::from_secs(60)).await;
     assert!(matches!(none, Err(Error::NotEnough { need: 1, .. })), "{none:?}");
     assert_eq!(own.status().records, 3);
@@ -142,7 +143,7 @@ async fn what_people_say_is_there_after_a_restart_and_the_clock_goes_on() {
     own.close().await.unwrap();
     let own = replication(on_disk(folder.path()).unwrap(), &fabric, 2);
     assert_eq!(own.get(id), Some(closed.clone()));
-    // The wall clock stands still, and the new word is later all the same.
+    // The new stamp is later even though the wall clock is frozen.
     let open = own.handle(id, &said(Status::Open)).await.unwrap();
     let stamp = |r: &Record| r.handling().unwrap().status.stamp().unwrap();
     assert!(stamp(&open) > stamp(&closed));
@@ -170,12 +171,12 @@ async fn pages_give_every_threat_once_in_order() {
     assert!(all.windows(2).all(|w| Rank::of(&w[0]) < Rank::of(&w[1])));
     assert_eq!(all.len(), 2_500);
     assert_eq!(all[0].gravity(), Severity::Critical);
-    // By id, by text, and a range that ends before it begins.
+    // Filter by id, by entity text, and by a reversed id range.
     let id = record(9).id;
     let one = Query { ids: (id, id), ..Query::default() };
     assert_eq!(own.list(&one).await.records, [record(9)]);
     let named = Query { entity: Some("10.0.9.19".into()), ..Query::default() };
-    // 19 itself, and 190 to 195, where the 2,500 end.
+    // Matches 19, and 190 to 195, where the 2,500 hosts end.
     assert_eq!(own.list(&named).await.matching, 7);
     let none = Query { ids: (id, ThreatId(id.0 - 1)), ..Query::default() };
     assert_eq!(own.list(&none).await.matching, 0);

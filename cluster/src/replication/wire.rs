@@ -1,4 +1,4 @@
-//! What nodes say on [`Lane::Gossip`](crate::fabric::Lane::Gossip).
+//! The messages of [`Lane::Gossip`](crate::transport::Lane::Gossip).
 
 use regions::anti_entropy::Message;
 use regions::gossip::Reply;
@@ -6,43 +6,42 @@ use regions::threats::Record;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use threat::{Timestamp, codec};
 
-/// The format of the messages.
+/// The version of the message encoding.
 const VERSION: u8 = 3;
 
-/// What a node is told or asked. Each may be lost, repeated and reordered.
+/// A gossip request. Requests may be lost, duplicated or reordered.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Gossip {
-    /// Records to join. Answered once they are on the disk.
+    /// Pushes records to merge. The response is sent once they are durable.
     Records {
-        /// The floor of who tells them.
+        /// The sender's garbage collection floor.
         floor: Option<Timestamp>,
-        /// What is told.
         records: Vec<Record>,
     },
-    /// A step of a comparison. Answered once all that is known here is on the disk.
+    /// One anti-entropy message. The response is sent once the receiver's state is durable.
     Compare {
-        /// The floor of who asks.
+        /// The sender's garbage collection floor.
         floor: Option<Timestamp>,
-        /// The step.
         message: Message,
     },
 }
 
-/// What it answers.
+/// A gossip response.
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) enum Heard {
-    /// The records are on its disk, but for some.
+    /// The records are durable, except for those counted here.
     Stored {
-        /// Those for which it had no room.
+        /// Records dropped because the replica is full.
         no_room: u64,
-        /// Those that no honest node makes.
+        /// Invalid records.
         refused: u64,
     },
-    /// The next steps of the comparison.
+    /// The reply to an anti-entropy message.
     Compared(Reply),
-    /// It does nothing, for this reason.
+    /// The request was rejected for this reason.
     Refused(String),
-    /// It does nothing: its floor is another. Whose is lower has not read of it in the control log.
+    /// The request was rejected because the floors differ. The node with the lower one lags behind
+    /// the control log.
     OtherFloor,
 }
 

@@ -1,6 +1,6 @@
-//! Who writes: a thread that takes all that changed into one commit, so that a sync serves all
-//! who came during the last one; or, in simulations, whoever asks first and has waited for the
-//! disk.
+//! The findings writer. A thread commits all pending changes together, so that one fsync serves
+//! every caller that arrived during the previous one (group commit). In simulations, the first
+//! caller to finish its simulated wait commits instead.
 
 use super::disk::{self, Changes, ThreatDisk};
 use super::limits::WAITING;
@@ -11,23 +11,23 @@ use std::thread;
 use threat::lock;
 use tokio::sync::{mpsc, oneshot};
 
-/// What the thread is asked.
+/// A request to the writer thread.
 pub(super) enum Job {
-    /// Say when all that had changed is on the disk.
+    /// Signals once all earlier changes are durable.
     Store(oneshot::Sender<()>),
-    /// The same, and close the file.
+    /// Like `Store`, and then closes the database.
     Close(oneshot::Sender<()>),
 }
 
-/// Stores what changed in the state.
+/// A handle that persists the replica's changes.
 pub(super) enum Writer {
     Thread(mpsc::Sender<Job>),
-    /// In the task of a caller, after as long as a simulated disk takes. Whoever waits at the same
-    /// time finds it done.
+    /// Commits on the caller's task after a simulated delay. Concurrent callers find their changes
+    /// already committed.
     Caller(Mutex<Option<Commits>>, Slowest),
 }
 
-/// Commits.
+/// The state needed to commit changes.
 pub(super) struct Commits {
     pub disk: ThreatDisk,
     pub held: Arc<Mutex<Held>>,
@@ -50,7 +50,7 @@ impl Writer {
                     }
                     next = queue.try_recv().ok();
                 }
-                // Whoever still waits then learns by the end of its channel.
+                // On failure, the waiting callers see their channels close.
                 if commits.commit().is_err() {
                     return;
                 }
@@ -69,12 +69,12 @@ impl Writer {
         Self::Caller(Mutex::new(Some(commits)), slowest)
     }
 
-    /// Returns when all that had changed is on the disk.
+    /// Waits until all earlier changes are durable.
     pub async fn stored(&self) -> Result<(), Error> {
         self.run(Job::Store).await
     }
 
-    /// [`Self::stored`], and closes the file.
+    /// Like [`Self::flush`], and then closes the database.
     pub async fn close(&self) -> Result<(), Error> {
         self.run(Job::Close).await
     }
@@ -101,13 +101,14 @@ impl Writer {
 }
 
 impl Commits {
-    /// Stores what changed. After an error nothing more may be stored: what did not reach the disk
-    /// is not kept for another try.
+    /// Persists the pending changes. After an error nothing more may be committed, because the lost
+    /// changes are not retried.
     fn commit(&self) -> Result<(), Error> {
         let (mut changes, mut failed) = (Changes::default(), None);
         let (told, mut changed) = (self.told.get(), Vec::new());
         {
-            // All at once: a note of what others have must not be stored before the records.
+            // Take everything under one lock, so that acknowledgments are never persisted before
+            // their records.
             let state = &mut lock(&self.held).state;
             changes.buried = state.take_buried();
             state.take_unstored(|record, sequence| {

@@ -1,5 +1,5 @@
-//! What a million threats cost a node, and what it costs to find and repair differences between two
-//! nodes that know them.
+//! Measures the memory of a million findings, and the cost of anti-entropy between two replicas of
+//! that size.
 //!
 //! `cargo run --release -p regions --example million_threats`
 
@@ -31,11 +31,11 @@ fn main() -> Fallible<()> {
     for differences in [0, 10, 100, 500, 1_000, 10_000] {
         let mut b = a.clone();
         for n in 0..differences {
-            // One that a lacks, and one of which it knows less.
+            // Add one finding that `a` lacks, and one update that `b` lacks.
             b.take(record(THREATS + n, 1))?;
             a.take(record(n * 7, 2 + u64::from(differences)))?;
         }
-        // More than one exchange holds is left to the next, which follows at once.
+        // Differences that exceed one exchange are repaired by the next.
         let (mut exchanges, mut all) = (0, (0, 0, 0.0));
         while exchanges == 0 || a.digests() != b.digests() {
             let (hops, bytes, took) = exchange(&mut a, &mut b)?;
@@ -51,7 +51,7 @@ fn main() -> Fallible<()> {
     Ok(())
 }
 
-/// A threat as detection makes it: a few targets, a rule.
+/// Returns a typical finding with a few targets and one rule.
 fn record(n: u32, source: u64) -> Record {
     let mut rng = Rng::new(u64::from(n));
     let entity = Entity::Host(Host::parse(&format!("10.{}.{}.{}", n >> 16, n >> 8 & 255, n & 255)));
@@ -80,7 +80,7 @@ fn record(n: u32, source: u64) -> Record {
     Record::of(&threat, Count { source, segment: 0, offset: 1, verdicts: 3 })
 }
 
-/// One exchange; messages that had to wait for another, bytes of all, seconds.
+/// Runs one exchange and returns its sequential hops, total bytes and duration in seconds.
 fn exchange(a: &mut ThreatState, b: &mut ThreatState) -> Fallible<(usize, usize, f64)> {
     let mut clock = HybridClock::new(Replica::default(), Stamp::default());
     let (start, mut hops, mut bytes) = (now(), 0, 0);
@@ -94,7 +94,7 @@ fn exchange(a: &mut ThreatState, b: &mut ThreatState) -> Fallible<(usize, usize,
     Ok((hops, bytes, now() - start))
 }
 
-/// Bytes of this process in memory.
+/// Returns the resident memory of this process in bytes.
 #[expect(clippy::disallowed_methods, reason = "a measurement; nothing decides by it")]
 fn resident() -> Fallible<u64> {
     let status = std::fs::read_to_string("/proc/self/status")?;
@@ -103,7 +103,7 @@ fn resident() -> Fallible<u64> {
     Ok(kib << 10)
 }
 
-/// Seconds since the first call.
+/// Returns the seconds since the first call.
 #[expect(clippy::disallowed_methods, reason = "a measurement; nothing decides by it")]
 fn now() -> f64 {
     static START: std::sync::OnceLock<std::time::Instant> = std::sync::OnceLock::new();

@@ -1,14 +1,15 @@
-//! Which nodes and regions count as failed: those that a majority of the voters reports, so that
-//! one sick node never removes healthy ones, and the minority side of a partition removes nobody.
+//! Quorum-based failure agreement. A node or region counts as failed only when a majority of the
+//! voters reports it, so one faulty node cannot evict healthy ones, and the minority side of a
+//! partition evicts no one.
 //!
-//! Voters are the regions, each by its coordinator; in a cluster of fewer than three regions, the
-//! nodes that vote in consensus. Each repeatedly reports all that it takes for dead. Reports expire
-//! unless repeated, so that nobody is removed on stale information.
+//! A voter can be a region or a node; the `cluster` crate uses the Raft voters. Each voter
+//! periodically reports every subject that it considers dead. Reports expire unless repeated, so
+//! stale information never causes an eviction.
 //!
-//! Two kinds of voters are not healthy. A *deaf* one reports, but has no contact with a majority
-//! itself: its incoming links are broken, or all of it is. Its reports on others do not count, and
-//! it counts as failed, since it cannot renew a lease. A *silent* one does not report; it is
-//! missing in every count, but only the others' reports make it failed.
+//! A voter can be unhealthy in two ways. A *deaf* voter reports but cannot hear a majority, for
+//! example because its inbound links are broken. Its reports are ignored, and it counts as failed
+//! because it cannot renew a lease. A *silent* voter does not report. It adds nothing to any count,
+//! and fails only through the reports of others.
 
 use crate::control_log::Nodes;
 use crate::control_log::limits::{NODES, REGIONS};
@@ -17,23 +18,21 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use threat::Text;
 
-/// Voters, at most: every region, or consensus of few regions.
+/// Maximum number of voters. It allows one per region, and Raft has far fewer.
 pub const VOTERS: usize = REGIONS;
 
-/// Whom one report can name: every node and every region.
+/// Maximum number of subjects in one report: every node and every region.
 pub const SUBJECTS: usize = NODES + REGIONS;
 
-/// A report counts for so long: six that are sent every 500 ms, so that a few lost ones do not
-/// change who is failed.
+/// Lifetime of a report. It spans six reports at 500 ms, so losing a few does not change the set of
+/// failed subjects.
 pub const REPORT_LIFE: Duration = Duration::from_secs(3);
 
-/// What can fail, and who votes on it.
+/// A failure domain. Subjects can fail, and they vote on failures.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Subject {
-    /// A region, all of it.
     Region(Text),
-    /// A node.
     Node(u64),
 }
 
@@ -46,82 +45,78 @@ impl std::fmt::Display for Subject {
     }
 }
 
-/// Whom a voter takes for dead.
+/// A voter's list of the subjects that it considers dead.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The reporting voter.
     pub voter: Subject,
-    /// Grows with each report of the voter, over restarts and changes of its coordinator, too: an
-    /// epoch and a count. One that arrives late does not replace a newer one.
+    /// An `(epoch, counter)` pair that increases with each report, even across restarts and
+    /// coordinator changes, so that a late report cannot replace a newer one.
     pub number: (u64, u64),
-    /// All that it takes for dead, never itself.
+    /// Never includes the voter itself.
     pub dead: BTreeSet<Subject>,
 }
 
-/// Why a report was not taken.
+/// The reason why a report or a voter set was rejected.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// It has no vote.
+    /// The sender is not a voter.
     #[error("{0} has no vote")]
     Stranger(Subject),
-    /// A newer one of the voter is there.
+    /// The report is not newer than the voter's previous one.
     #[error("report {given:?} of {voter} is not newer than {known:?}")]
     Old {
-        /// Whose.
         voter: Subject,
-        /// The report's number.
         given: (u64, u64),
-        /// The number that is known.
         known: (u64, u64),
     },
-    /// It names more than there can be.
+    /// The report lists more than [`MAX_SUBJECTS`] subjects.
     #[error("a report names {0} as dead; {SUBJECTS} is the limit")]
     TooMany(usize),
-    /// There would be more voters than can be.
+    /// The voter set exceeds [`MAX_VOTERS`].
     #[error("there are {0} voters; {VOTERS} is the limit")]
     Voters(usize),
 }
 
-/// How the voters stand to each other, for people.
+/// A tally of the current reports, for operators.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct View {
-    /// Reports that are needed.
+    /// Number of reports needed for a quorum.
     pub majority: usize,
-    /// Voters that are neither deaf nor silent.
+    /// Number of voters that are neither deaf nor silent.
     pub sound: usize,
-    /// How many voters, without deaf ones, report each subject as dead.
+    /// Number of non-deaf voters that report each subject as dead.
     pub said: BTreeMap<Subject, usize>,
-    /// Voters that hear no majority.
+    /// Voters that cannot hear a majority.
     pub deaf: BTreeSet<Subject>,
-    /// Voters without a report that counts.
+    /// Voters without an unexpired report.
     pub silent: BTreeSet<Subject>,
-    /// Who counts as failed.
+    /// Subjects that count as failed.
     pub failed: BTreeSet<Subject>,
 }
 
-/// The last reports of all voters; without any, nobody is failed.
+/// The latest report of each voter. Without reports, nothing counts as failed.
 #[derive(Clone, Debug, Default)]
 pub struct Agreement {
     voters: BTreeSet<Subject>,
-    /// The last report of each voter, and when it arrived.
+    /// Arrival time and report, by voter.
     reports: BTreeMap<Subject, (Duration, Report)>,
     turned_away: u64,
 }
 
 impl Agreement {
-    /// Without a report yet: nobody is failed.
+    /// Creates an agreement without reports.
     ///
     /// # Errors
-    /// [`Error::Voters`] when there are too many.
+    /// Returns [`Error::Voters`] if there are too many voters.
     pub fn new(voters: BTreeSet<Subject>) -> Result<Self, Error> {
         check_voters(&voters)?;
         Ok(Self { voters, reports: BTreeMap::new(), turned_away: 0 })
     }
 
-    /// The voters are others from now on. Reports of those that stay do.
+    /// Replaces the voter set, keeping the reports of the voters that remain.
     ///
     /// # Errors
-    /// [`Error::Voters`] when there are too many; nothing is changed then.
+    /// Returns [`Error::Voters`] and changes nothing if there are too many voters.
     pub fn set_voters(&mut self, voters: BTreeSet<Subject>) -> Result<(), Error> {
         check_voters(&voters)?;
         self.reports.retain(|voter, _| voters.contains(voter));
@@ -129,15 +124,14 @@ impl Agreement {
         Ok(())
     }
 
-    /// Who has a vote.
     pub const fn voters(&self) -> &BTreeSet<Subject> {
         &self.voters
     }
 
-    /// Takes a report in the place of the voter's last one.
+    /// Records a report, replacing the voter's previous one.
     ///
     /// # Errors
-    /// When it is not taken; it is counted, and nothing is changed.
+    /// Fails if the report is invalid or stale. It is then only counted as rejected.
     pub fn hear(&mut self, now: Duration, report: Report) -> Result<(), Error> {
         let refused = self.refusal(&report);
         if let Some(error) = refused {
@@ -148,18 +142,18 @@ impl Agreement {
         Ok(())
     }
 
-    /// Reports that were not taken.
+    /// Returns the number of rejected reports.
     pub const fn turned_away(&self) -> u64 {
         self.turned_away
     }
 
-    /// What counts as failed now: what a majority of all voters reports as dead, and deaf voters as
-    /// long as a majority is neither deaf nor silent. Without such a majority nothing does.
+    /// Returns the failed subjects: those that a majority of all voters reports as dead, plus the
+    /// deaf voters. The set is empty unless a majority is neither deaf nor silent.
     pub fn failed(&self, now: Duration) -> BTreeSet<Subject> {
         self.view(now).failed
     }
 
-    /// The same with how it came to be.
+    /// Returns the failed subjects along with the tally behind them.
     pub fn view(&self, now: Duration) -> View {
         let mut view = View { majority: self.majority(), ..View::default() };
         for voter in &self.voters {
@@ -182,7 +176,7 @@ impl Agreement {
         view
     }
 
-    /// Whether a majority of the voters is neither deaf nor silent.
+    /// Returns whether a majority of the voters is neither deaf nor silent.
     pub fn is_sound(&self, now: Duration) -> bool {
         let heard = self.voters.iter().filter_map(|voter| self.fresh(now, voter));
         heard.filter(|report| !self.is_deaf(report)).count() >= self.majority()
@@ -204,13 +198,13 @@ impl Agreement {
         Some(Error::Old { voter: report.voter.clone(), given: report.number, known })
     }
 
-    /// The report of a voter unless it has expired.
+    /// Returns the voter's report unless it has expired.
     fn fresh(&self, now: Duration, voter: &Subject) -> Option<&Report> {
         let (at, report) = self.reports.get(voter)?;
         (now.saturating_sub(*at) < REPORT_LIFE).then_some(report)
     }
 
-    /// Whether the voter hears no majority, itself included.
+    /// Returns whether the voter hears fewer than a majority, counting itself.
     fn is_deaf(&self, report: &Report) -> bool {
         let hears = |v: &&Subject| **v == report.voter || !report.dead.contains(*v);
         self.voters.iter().filter(hears).count() < self.majority()
@@ -221,8 +215,8 @@ fn check_voters(voters: &BTreeSet<Subject>) -> Result<(), Error> {
     if voters.len() > VOTERS { Err(Error::Voters(voters.len())) } else { Ok(()) }
 }
 
-/// What a report says of dead nodes: they, and the regions whose admitted nodes are all dead. A
-/// region without such nodes is not dead, but empty.
+/// Converts dead nodes to report subjects, adding each region whose admitted nodes are all dead. A
+/// region without admitted nodes is empty, not dead.
 pub fn dead_subjects(nodes: &Nodes, dead: &BTreeSet<u64>) -> BTreeSet<Subject> {
     let mut subjects = BTreeSet::new();
     if dead.is_empty() {

@@ -1,13 +1,14 @@
-//! Finding and repairing what two nodes know differently of the threats, in three round trips.
+//! Anti-entropy: finds and repairs the differences between two replicas of the findings in three
+//! round trips.
 //!
-//! Digests of partitions, then of buckets, then hashes of records, then records: each message is an
-//! answer to the one before and to nothing else, so that no side keeps a session, and a message
-//! that is lost costs one exchange. (Digest reconciliation as in Dynamo: DeCandia et al., SOSP
-//! 2007; with two levels instead of a tree, since the sets are bounded.) Whoever begins sends
-//! [`begin`]'s message, and both sides hand what arrives to [`answer`] until there is nothing more
-//! to send.
+//! The peers exchange partition digests, bucket digests, record hashes and finally records. Each
+//! message depends only on the previous one, so neither side holds a session, and a lost message
+//! costs one exchange. This is digest reconciliation as in Dynamo (DeCandia et al., SOSP 2007),
+//! with two levels instead of a Merkle tree because the sets are bounded. The initiator sends the
+//! message from [`initiate`], and both sides pass incoming messages to [`respond`] until neither
+//! has more to send.
 //!
-//! An exchange is bounded: what it does not reach differs still, and is found by the next one.
+//! An exchange is bounded in size. The next exchange finds any remaining differences.
 
 use crate::clock::HybridClock;
 use crate::digest::{FAN, Place};
@@ -17,59 +18,60 @@ use std::collections::{BTreeMap, BTreeSet};
 use threat::mutants::{Mutant, is_live};
 use threat::{ThreatId, Timestamp};
 
-/// Records that one message compares, by 8 bytes each: 1 MiB, and 640 KiB of places at most. A
-/// region that was away for a day differs in more; it is repaired in steps, so that no node has to
-/// hold all of it in a message.
+/// Maximum number of 8-byte record hashes in one message: 1 MiB, plus at most 640 KiB of bucket
+/// ids. A region that was offline for a day differs by more and is repaired in steps, which bounds
+/// the message size.
 pub const COMPARED: usize = 131_072;
 
-/// Bytes of the records in one message, beyond the first of them. With what is wanted in return it
-/// stays under 3 MiB, and under a transport's frame of 4.
+/// Maximum bytes of records in one message; the first record is always included. Together with the
+/// wanted list, a message stays under 3 MiB and fits in a 4 MiB transport frame.
 pub const RECORD_BYTES: usize = 2 << 20;
 
-/// Records asked for in one message, by 10 bytes each; as many as the answer may well hold.
+/// Maximum number of records requested in one message, at 10 bytes each. This is about as many as
+/// fit in the response.
 pub const WANTED: usize = 32_768;
 
-/// A message between two nodes that compare their states.
+/// A message of the anti-entropy protocol.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Message {
     /// The digests of all partitions.
     Partitions(Vec<u64>),
-    /// The digests of the buckets of the partitions that differ.
+    /// The bucket digests of each partition that differs.
     Buckets(Vec<(u8, Vec<u64>)>),
-    /// Hashes of all records of buckets that differ. A record's hash covers its id, so that it
-    /// names the record as it is.
+    /// The record hashes of each bucket that differs. A hash covers the id, so it identifies one
+    /// version of one record.
     Hashes(Vec<(Place, Vec<u64>)>),
-    /// Records, and the hashes of those that are wanted in return.
+    /// Records, and the hashes of the records requested in return.
     Records {
-        /// What the receiver lacks.
+        /// Records that the receiver lacks.
         records: Vec<Record>,
-        /// What the sender lacks.
+        /// Records that the sender lacks.
         wanted: Vec<(Place, u64)>,
     },
 }
 
-/// What a message led to.
+/// The outcome of processing one message.
 #[derive(Debug, Default)]
 pub struct Answer {
-    /// What to send back, in this order.
+    /// Messages to send back, in order.
     pub messages: Vec<Message>,
-    /// Records that were new or added something.
+    /// Number of records that were new or changed an existing record.
     pub repaired: usize,
-    /// Records that no honest node makes; the others of the message were taken.
+    /// Errors for invalid records. The message's other records were still merged.
     pub refused: Vec<Error>,
-    /// Whether a limit left something out, so that another exchange should follow at once.
+    /// Whether a size limit truncated the response, so another exchange should follow immediately.
     pub cut: bool,
-    /// Whether the other side has something that is missing here.
+    /// Whether the peer has records that this replica could not accept.
     pub lacks: bool,
 }
 
-/// The message that begins an exchange.
+/// Returns the first message of an exchange.
 pub fn begin(state: &ThreatState) -> Message {
     Message::Partitions(state.digests().partitions().to_vec())
 }
 
-/// Takes a message at wall time `now` and answers it. Nothing that a peer sends makes this fail:
-/// what does not fit is ignored.
+/// Processes a message at wall time `now` and returns the response. Never fails: malformed input
+/// from the peer is ignored.
 pub fn answer(
     state: &mut ThreatState,
     clock: &mut HybridClock,
@@ -78,11 +80,12 @@ pub fn answer(
 ) -> Answer {
     match message {
         Message::Partitions(theirs) => Answer::of(buckets(state, &theirs)),
-        // Whoever cannot store what it lacks in some partitions must come to the others, too.
+        // Rotate the starting partition, so that one that cannot be repaired does not starve the
+        // others.
         Message::Buckets(theirs) => hashes(state, &theirs, (now.micros() >> 10) as usize),
         Message::Hashes(theirs) => records(state, theirs),
         Message::Records { records, wanted } => {
-            // Before anything is joined, which changes hashes.
+            // Look up the wanted records first, because merging changes their hashes.
             let mut answer = told(state, asked_for(state, &wanted), Vec::new());
             for record in records {
                 match state.receive(record, clock, now) {
@@ -113,7 +116,7 @@ fn buckets(state: &ThreatState, theirs: &[u64]) -> Option<Message> {
     (!told.is_empty()).then_some(Message::Buckets(told))
 }
 
-/// Hashes of what differs, from the `turn`th partition on.
+/// Returns the record hashes of the buckets that differ, starting at partition index `turn`.
 fn hashes(state: &ThreatState, theirs: &[(u8, Vec<u64>)], turn: usize) -> Answer {
     let (mut told, mut compared) = (Vec::new(), 0);
     let theirs = &theirs[..theirs.len().min(FAN)];
@@ -135,8 +138,8 @@ fn hashes(state: &ThreatState, theirs: &[(u8, Vec<u64>)], turn: usize) -> Answer
     Answer::of((!told.is_empty()).then_some(Message::Hashes(told)))
 }
 
-/// What the other side lacks, and what is wanted of it. A record that differs is both: each side
-/// may know what the other does not.
+/// Sends the records that the peer lacks and requests those missing here. A record that differs
+/// goes both ways, because each side may have updates that the other lacks.
 fn records(state: &ThreatState, theirs: Vec<(Place, Vec<u64>)>) -> Answer {
     let (mut lacking, mut wanted) = (Vec::new(), Vec::new());
     for (place, there) in theirs.into_iter().take(COMPARED) {
@@ -146,7 +149,7 @@ fn records(state: &ThreatState, theirs: Vec<(Place, Vec<u64>)>) -> Answer {
     }
     let cut = wanted.len() > WANTED;
     let lacks = !wanted.is_empty() && state.is_full();
-    // Who has no room asks for nothing: what it may be told of known threats is told unasked.
+    // A full replica requests nothing. The peer sends updates to known findings unprompted.
     wanted.truncate(if state.is_full() { 0 } else { WANTED });
     let mut answer = told(state, lacking, wanted);
     answer.cut |= cut;
@@ -154,9 +157,9 @@ fn records(state: &ThreatState, theirs: Vec<(Place, Vec<u64>)>) -> Answer {
     answer
 }
 
-/// The ids of the records with such hashes, as far as there are any still.
+/// Returns the ids of the records that still have the wanted hashes.
 fn asked_for(state: &ThreatState, wanted: &[(Place, u64)]) -> Vec<ThreatId> {
-    // Each bucket is looked through once, however often a message names it.
+    // Scan each bucket once, however often the message lists it.
     let mut places: BTreeMap<Place, BTreeSet<u64>> = BTreeMap::new();
     for (place, hash) in wanted.iter().take(WANTED) {
         places.entry(*place).or_default().insert(*hash);
@@ -168,7 +171,7 @@ fn asked_for(state: &ThreatState, wanted: &[(Place, u64)]) -> Vec<ThreatId> {
     places.into_iter().flat_map(known).collect()
 }
 
-/// A message with the first records of these ids that fit, which asks for what is wanted.
+/// Builds a message with as many of the `ids` as fit, plus a request for `wanted`.
 fn told(state: &ThreatState, ids: Vec<ThreatId>, wanted: Vec<(Place, u64)>) -> Answer {
     let (mut records, mut bytes, mut cut) = (Vec::new(), 0, false);
     for (record, size) in ids.into_iter().filter_map(|id| state.sized(id)) {

@@ -1,17 +1,17 @@
-//! How evenly the cluster bears its work, as one number, and a few moves that raise it.
+//! Load balancer: scores how evenly work is distributed and plans a few moves that raise the score.
 //!
-//! The score is the product of three shares of all demand, each from 0 to 1, so that it is 1 only
-//! when nothing is left to wish for:
+//! The score is the product of three demand-weighted fractions, so it is 1 only for a perfect
+//! placement:
 //!
-//! - *served*: what has a sound owner;
-//! - *quick*: of that, what is owned in its home region, or in one that is within the latency bound
-//!   of it;
-//! - *even*: of that, what would stay where it is if every sound node bore the same share of its
-//!   capacity: `1 - sum |load - mean fill * capacity| / (2 * sum load)`.
+//! - *served*: the demand that has a healthy owner;
+//! - *quick*: the served demand that is owned in its home region, or within the latency bound of
+//!   it;
+//! - *even*: the served demand that would stay in place if all healthy nodes had the same
+//!   utilization: `1 - sum |load - mean fill * capacity| / (2 * sum load)`.
 //!
-//! Moves are found by steepest ascent: the move that raises the score most, then the next on the
-//! state after it. A move costs its workload a change of owner, so each has to be worth it, few are
-//! made at a time, and what has just moved stays. What has lost its owner is failover's.
+//! Moves are chosen by steepest ascent: apply the best move, then search again. A move costs an
+//! ownership handover, so each must have a minimum gain, a round has few of them, and a workload
+//! that just moved has a cooldown. Workloads without a healthy owner are left to failover.
 
 mod score;
 
@@ -26,27 +26,28 @@ use std::fmt::{self, Display, Formatter};
 use std::time::Duration;
 use threat::Text;
 
-/// Moves in one round. Each loads a checkpoint; a round is over before the next one is planned.
+/// Maximum number of moves per round. Each loads a checkpoint, and a round finishes before the next
+/// is planned.
 pub const MOVES: usize = 8;
 
-/// By how much each move has to raise the score: half of what one of as many equal workloads as
-/// there may be can raise it by.
+/// Minimum score gain per move: half the best possible gain with the maximum number of equal
+/// workloads.
 pub const MOVE_GAIN: f64 = 0.000_5;
 
-/// By how much a round has to raise the score, or none of it is made: below, demand changes more
-/// from one minute to the next.
+/// Minimum score gain per round, or none of its moves is made. Smaller gains are within the
+/// minute-to-minute noise of demand.
 pub const ROUND_GAIN: f64 = 0.005;
 
-/// A workload that changed its owner stays for so long, so that what is measured of it is of this
+/// Minimum time between two moves of a workload, so that its measurements reflect the current
 /// owner.
 pub const STAY: Duration = Duration::from_secs(60);
 
-/// How far apart regions are, and how far is too far.
+/// Inter-region round-trip times, and the bound that placements should meet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Latency {
-    /// Round trip from one region to another. One that is not known is taken for too far.
+    /// Round-trip time by region pair. An unknown pair counts as out of bounds.
     pub between: BTreeMap<(Text, Text), Duration>,
-    /// What a workload's events may take from their home to their owner and back.
+    /// Maximum round-trip time between a workload's home and its owner.
     pub bound: Duration,
 }
 
@@ -64,23 +65,20 @@ impl Latency {
     }
 }
 
-/// One workload's move between sound nodes.
+/// A move of one workload between healthy nodes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Move {
-    /// Which.
     pub workload: u32,
-    /// Its owner.
     pub from: u64,
-    /// Its new owner.
     pub to: u64,
-    /// The epoch that was seen; the log refuses the move when it is another by then.
+    /// The epoch at planning time. The control log rejects the move if it has changed.
     pub expected_epoch: u64,
-    /// By how much it raises the score, after the moves before it.
+    /// The score gain, given the preceding moves.
     pub gain: f64,
 }
 
 impl Move {
-    /// What to ask of the log.
+    /// Returns the control log command that performs the move.
     pub const fn command(&self) -> Command {
         let (workload, expected_epoch) = (self.workload, self.expected_epoch);
         Command::AssignWorkload { workload, owner: Some(self.to), expected_epoch }
@@ -95,14 +93,12 @@ impl Display for Move {
     }
 }
 
-/// The balance of a cluster, and what would better it.
+/// One balancing round: the moves, and the score before and after them.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Round {
-    /// As it is.
     pub before: Score,
-    /// As it would be after the moves.
     pub after: Score,
-    /// At most [`MOVES`], in this order, each workload at most once.
+    /// At most [`MAX_MOVES`] moves in execution order, with at most one per workload.
     pub moves: Vec<Move>,
 }
 
@@ -114,7 +110,8 @@ impl Display for Round {
     }
 }
 
-/// Plans one round. `moved` is when workloads changed their owners; `now` is of the same clock.
+/// Plans one round. `moved` holds the time of each workload's last owner change, on the same clock
+/// as `now`.
 pub fn round(
     log: &ControlLog,
     situation: &Situation,
@@ -142,7 +139,7 @@ pub fn round(
     Round { before, after, moves }
 }
 
-/// The score as it is, without looking for moves.
+/// Returns the current score without searching for moves.
 pub fn score(log: &ControlLog, situation: &Situation, latency: &Latency) -> Score {
     Weights::of(&Placement::new(log, situation), latency).score()
 }
@@ -177,9 +174,10 @@ fn best_move(
     best
 }
 
-/// Regions that the workload may be moved to: where it is; home, when home has its state; and the
-/// failover region, when its owner bears too much and nobody at home has room. Failover would take
-/// it home again otherwise. None where it would be too far, unless it was as far before.
+/// Returns the regions that a workload may move to: its current region; its home, if that has its
+/// state; and its failover region, if the owner is overloaded and no home node has room (otherwise
+/// failback would undo the move). Regions beyond the latency bound qualify only if they are no
+/// farther than the current one.
 fn targets<'a>(
     place: &Placement<'a>,
     number: u32,

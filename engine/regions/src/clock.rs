@@ -1,57 +1,51 @@
 //! Hybrid logical clocks (Kulkarni, Demirbas, Madappa, Avva, Leone: "Logical physical clocks",
-//! OPODIS 2014): stamps that respect cause and effect, stay near wall time, and are never equal.
+//! OPODIS 2014). Their stamps are unique, respect causality and stay close to wall time.
 
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 use threat::mutants::{Mutant, is_live};
 
-/// A stamp may be so many seconds ahead of the clock here. One node whose clock is set to next year
-/// would otherwise win every conflict until then, and drag all other clocks along.
+/// Maximum number of seconds that a received stamp may be ahead of the local clock. Without it, a
+/// node whose clock is set to next year would win every conflict until then and drag all other
+/// clocks forward.
 pub const AHEAD_SECS: f64 = 60.0;
 
-/// Who writes: a node in one of its lives. A node that lost its state comes back under a new
-/// incarnation, since what it wrote before would otherwise be taken for newer than what it writes
-/// now.
+/// The identity of a writer: one incarnation of a node. A node that lost its state returns with a
+/// new incarnation, so that its earlier writes are not mistaken for newer ones.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Replica {
-    /// The node.
     pub node: u64,
-    /// Its life.
     pub incarnation: u32,
 }
 
-/// When something was written, and by whom. Ordered by time, then by writer, so that no two writes
-/// are equal.
+/// A hybrid logical timestamp. Stamps are ordered by time and then by writer, so no two writes tie.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Stamp {
-    /// Wall time, or that of an earlier stamp where the wall clock is behind it.
+    /// The wall time, or that of an earlier stamp if the wall clock lags behind it.
     pub wall: Timestamp,
-    /// Tells stamps of one wall time apart.
+    /// Orders stamps with the same wall time.
     pub counter: u32,
-    /// The writer.
     pub replica: Replica,
 }
 
-/// A stamp from too far in the future.
+/// The error for a stamp that is too far in the future.
 #[derive(Clone, Copy, Debug, PartialEq, thiserror::Error)]
 #[error("a stamp of node {node} is {seconds:.0} s ahead; its clock or this one is wrong")]
 pub struct Ahead {
-    /// Who wrote it.
     pub node: u64,
-    /// How far it is ahead.
     pub seconds: f64,
 }
 
-/// The wall time of what is lifted over a floor: right after it.
+/// Returns the wall time of a stamp lifted above `floor`: one microsecond later.
 pub(crate) const fn lifted(floor: Timestamp) -> Timestamp {
     Timestamp::from_micros(floor.micros().saturating_add(1))
 }
 
-/// The clock of one writer.
+/// The hybrid logical clock of one writer.
 #[derive(Clone, Debug)]
 pub struct HybridClock {
     replica: Replica,
@@ -60,12 +54,13 @@ pub struct HybridClock {
 }
 
 impl HybridClock {
-    /// A clock that gives no stamp at or before `last`, the greatest one that was stored.
+    /// Creates a clock whose stamps are all later than `last`, the greatest persisted stamp.
     pub const fn new(replica: Replica, last: Stamp) -> Self {
         Self { replica, wall: last.wall, counter: last.counter }
     }
 
-    /// The next stamp at wall time `now`: greater than every stamp given or observed before.
+    /// Returns the next stamp at wall time `now`. It is greater than every stamp issued or observed
+    /// so far.
     pub fn tick(&mut self, now: Timestamp) -> Stamp {
         if now > self.wall {
             (self.wall, self.counter) = (now, 0);
@@ -78,8 +73,8 @@ impl HybridClock {
         Stamp { wall: self.wall, counter: self.counter, replica: self.replica }
     }
 
-    /// Gives only stamps after a floor from now on, which all nodes agree has passed, and after
-    /// those of what was lifted over it.
+    /// Advances the clock past a committed garbage collection floor and past the stamps lifted
+    /// above it.
     pub fn pass(&mut self, floor: Timestamp) {
         let lifted = lifted(floor);
         if self.wall <= lifted {
@@ -87,11 +82,11 @@ impl HybridClock {
         }
     }
 
-    /// Takes note of a stamp that was received.
+    /// Merges a received stamp into the clock.
     ///
     /// # Errors
-    /// [`Ahead`] when it is over [`AHEAD_SECS`] ahead of `now`; the clock stays as it was, and what
-    /// was received must not be taken.
+    /// Returns [`StampTooFarAhead`] if the stamp is more than [`MAX_SKEW_SECS`] ahead of `now`. The
+    /// clock is unchanged, and the caller must discard the received data.
     pub fn observe(&mut self, now: Timestamp, stamp: Stamp) -> Result<(), Ahead> {
         let seconds = stamp.wall.since(now);
         if seconds > AHEAD_SECS {
@@ -115,8 +110,8 @@ mod tests {
     }
 
     proptest! {
-        /// Two clocks with walls of their own that exchange stamps: each stamp is greater than all
-        /// that its writer gave or saw before, whatever the walls do.
+        /// Each stamp exceeds all that its writer issued or observed before, however the two wall
+        /// clocks behave.
         #[test]
         fn stamps_respect_cause_and_effect(
             steps in prop::collection::vec((0usize..2, 0i64..50, any::<bool>()), 1..60),
@@ -162,7 +157,7 @@ mod tests {
         clock.pass(at(3));
         let lifted = Stamp { wall: lifted(at(20)), counter: u32::MAX, ..Stamp::default() };
         assert!(clock.tick(at(0)) > lifted);
-        // One whose own stamps are about there already does not fall between.
+        // A clock that is already at the lifted wall time must still skip the lifted stamps.
         let mut clock = HybridClock::new(Replica::default(), Stamp::default());
         clock.tick(at(21));
         clock.pass(at(20));

@@ -1,9 +1,9 @@
-//! The state that the nodes agree on, as a machine: the same requests in the same order give the
-//! same state and the same replies on every node. There is no clock and no I/O in here; time is in
-//! the commands that need it.
+//! The control log: the deterministic state machine that Raft replicates. The same requests in the
+//! same order produce the same state and replies on every node. It has no clock and no I/O;
+//! commands that need the time carry it.
 //!
-//! Playbooks and bundles are seen as hashes. An epoch is a fencing token: there is one counter for
-//! all owners and activations, so that none is ever given out twice.
+//! Playbooks and bundles appear only as content hashes. Epochs are fencing tokens. One counter
+//! serves all workload assignments and bundle activations, so no epoch is issued twice.
 
 pub mod access;
 mod approvals;
@@ -48,38 +48,38 @@ use std::collections::BTreeSet;
 use threat::mutants::{Mutant, is_live};
 use threat::{Timestamp, codec};
 
-/// The format of a snapshot with a recorded feature level.
+/// Snapshot format with a recorded feature level.
 const VERSION: u8 = 7;
 
-/// The format of one in which there are runs of playbooks.
+/// Snapshot format with playbook runs.
 const WITH_RUNS: u8 = 6;
 
-/// The format of one in which somebody is limited to regions.
+/// Snapshot format with region scopes.
 const LIMITED: u8 = 5;
 
-/// The format of any other, which nodes of former releases read, too.
+/// Snapshot format for all other states. Older releases can read it.
 const USUAL: u8 = 4;
 
-/// The formats before them, which are read, too: the first had no barred names, the second no
-/// exceptions, the third nobody who signs in and no documents.
+/// Older formats that are still readable. Format 1 lacks barred names, 2 lacks exceptions, and 3
+/// lacks users and documents.
 const FORMER: [u8; 3] = [1, 2, 3];
 
-/// What the first format had, in its order.
+/// The fields of format 1, in order.
 type Former = (u64, u64, Nodes, Workloads, Bundles, (Playbooks, Settings, Approvals, Clients));
 
-/// Why a snapshot could not be written or read.
+/// A failure to encode or decode a snapshot.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Too large, of another version, or damaged.
+    /// The snapshot is too large, corrupt or of an unsupported version.
     #[error("a snapshot of the control log: {0}")]
     Codec(#[from] codec::Error),
 }
 
-/// The agreed state, up to a log index.
+/// The replicated state as of one log index.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ControlLog {
     applied: u64,
-    /// The last epoch that was given out.
+    /// The most recently issued epoch.
     epoch: u64,
     nodes: Nodes,
     workloads: Workloads,
@@ -93,10 +93,10 @@ pub struct ControlLog {
     access: Access,
     audit: Audit,
     documents: Documents,
-    /// Stands behind the rest in a snapshot, if there is something in it.
+    /// Appended to the snapshot only when needed; see `encode_snapshot`.
     #[serde(skip)]
     reach: Reach,
-    /// So do these.
+    /// Appended to the snapshot like `reach`.
     #[serde(skip)]
     runs: Runs,
     /// The recorded feature level; none until all members negotiate features.
@@ -105,8 +105,8 @@ pub struct ControlLog {
 }
 
 impl ControlLog {
-    /// Applies the request at its place in the log; several requests may share an index. A request
-    /// that was applied before changes nothing but `applied`, and gets the reply of that time.
+    /// Applies a request at log position `index`, which several requests may share. Idempotent: a
+    /// repeated request only advances `applied` and gets its original reply.
     pub fn apply(&mut self, index: u64, request: &Request) -> Reply {
         self.applied = self.applied.max(index);
         let (client, sequence) = (request.client, request.sequence);
@@ -118,67 +118,58 @@ impl ControlLog {
         reply
     }
 
-    /// The index up to which it is applied.
+    /// Returns the last applied log index.
     pub const fn applied(&self) -> u64 {
         self.applied
     }
 
-    /// The last epoch that was given out, of any kind.
+    /// Returns the most recently issued epoch of any kind.
     pub const fn epoch(&self) -> u64 {
         self.epoch
     }
 
-    /// Regions and nodes.
     pub const fn nodes(&self) -> &Nodes {
         &self.nodes
     }
 
-    /// Who owns what.
     pub const fn workloads(&self) -> &Workloads {
         &self.workloads
     }
 
-    /// Ensemble bundles.
     pub const fn bundles(&self) -> &Bundles {
         &self.bundles
     }
 
-    /// Playbooks.
     pub const fn playbooks(&self) -> &Playbooks {
         &self.playbooks
     }
 
-    /// Flags and wrapped keys.
     pub const fn settings(&self) -> &Settings {
         &self.settings
     }
 
-    /// Approvals.
     pub const fn approvals(&self) -> &Approvals {
         &self.approvals
     }
 
-    /// Names whose certificates count for nothing.
     pub const fn barred(&self) -> &Barred {
         &self.barred
     }
 
-    /// What is not to be reported.
     pub const fn exceptions(&self) -> &Exceptions {
         &self.exceptions
     }
 
-    /// Who may sign in.
     pub const fn access(&self) -> &Access {
         &self.access
     }
 
-    /// The regions that some of them are limited to.
     pub const fn reach(&self) -> &Reach {
         &self.reach
     }
 
-    /// Who holds a session or a key; nobody if it has ended, or if the person is locked.
+    /// Authenticates a session or API key. Returns `None` if it is unknown or expired, or if the
+    /// user is locked.
     pub fn caller(&self, id: &PassId, now: Timestamp) -> Option<Caller> {
         let caller = self.access.caller(id, now)?;
         let regions = match caller.kind {
@@ -188,17 +179,14 @@ impl ControlLog {
         Some(Caller { regions, ..caller })
     }
 
-    /// What people and programs changed.
     pub const fn audit(&self) -> &Audit {
         &self.audit
     }
 
-    /// Rules and indicators that were given to all nodes.
     pub const fn documents(&self) -> &Documents {
         &self.documents
     }
 
-    /// Runs of playbooks.
     pub const fn runs(&self) -> &Runs {
         &self.runs
     }
@@ -222,15 +210,15 @@ impl ControlLog {
             || self.runs != Runs::default()
     }
 
-    /// How many clients' replies are remembered.
+    /// Returns the number of clients with cached replies.
     pub fn clients(&self) -> usize {
         self.clients.len()
     }
 
-    /// All of it as bytes.
+    /// Encodes the state as a snapshot.
     ///
     /// # Errors
-    /// [`Error::Codec`] when it is too large, which the limits keep it from being.
+    /// Returns [`Error::Codec`] if the state is too large, which the limits prevent.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
         if is_live(Mutant::SnapshotForgetsReplies) {
             let without = Self { clients: Clients::default(), ..self.clone() };
@@ -255,10 +243,10 @@ impl ControlLog {
         })
     }
 
-    /// The state that [`Self::encode`] wrote, also that of the formats before this one.
+    /// Decodes a snapshot written by [`Self::encode`], in the current or any older format.
     ///
     /// # Errors
-    /// [`Error::Codec`] when the bytes are not such a state.
+    /// Returns [`Error::Codec`] if the bytes are not a valid snapshot.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let current = |(log, reach, runs, level)| Self { reach, runs, level, ..log };
         match codec::decode(VERSION, bytes).map(current) {
@@ -310,12 +298,12 @@ impl ControlLog {
         }
     }
 
-    /// BLAKE3 of all of it: equal on nodes that applied the same. It is that of the oldest format
-    /// that has room for all there is, so that nodes of two releases agree as long as nothing is
-    /// used that only one of them knows.
+    /// Returns the BLAKE3 hash of the state, which is equal on nodes that applied the same entries.
+    /// It hashes the oldest format that can represent the state, so different releases agree until
+    /// a newer feature is used.
     ///
     /// # Errors
-    /// As [`Self::encode`].
+    /// See [`Self::encode`].
     pub fn digest(&self) -> Result<[u8; 32], Error> {
         let is_new = self.level.is_some() || self.needs_format_4();
         let former = (
@@ -460,7 +448,7 @@ impl ControlLog {
                 let name = access.passes().get(link).map(|pass| pass.name.clone());
                 let new = name.filter(|name| !access.people().contains_key(name));
                 let answer = access.exchange(*link, *session, *now, *until)?;
-                // The limits of a person who is known stay, as the role does.
+                // An existing user keeps their region scope, like their role.
                 new.map(|name| reach.person(&name, &regions));
                 Ok(answer)
             }

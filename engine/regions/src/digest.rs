@@ -1,57 +1,55 @@
-//! Digests of a keyed set: equal sets have equal digests, and unequal ones show where they differ.
+//! Two-level set digests. Equal sets have equal digests, and unequal digests locate the difference.
 //!
-//! Ids fall into 256 partitions of 256 buckets by their first bits. A bucket's digest is the
-//! exclusive or of its records' keyed hashes, so that a write costs two operations, whatever the
-//! size of the set. A secret key keeps whoever chooses records from making different sets look
-//! equal.
+//! The leading bits of an id select one of 256 partitions and one of its 256 buckets. A bucket's
+//! digest is the XOR of its records' keyed hashes, so a write costs two operations regardless of
+//! the set's size. Keying makes it harder to craft different sets with equal digests; see
+//! [`derive_key`] for the limits.
 
 use serde::{Deserialize, Serialize};
 use threat::ThreatId;
 
-/// Partitions, and buckets of each: for a million records a bucket holds fifteen, and the digests
-/// of all partitions are 2 KiB.
+/// Number of partitions, and of buckets per partition. With a million records, a bucket holds
+/// fifteen. The partition digests take 2 KiB.
 pub const FAN: usize = 256;
 
-/// What a cluster's digests are computed under; see [`key_of`].
+/// The key of a cluster's digests; see [`derive_key`].
 pub type Key = [u8; 32];
 
-/// The key of a cluster by its name.
+/// Derives the digest key from the cluster name.
 ///
-/// It is **no secret**: names of clusters stand in certificates. Who knows it and chooses names in
-/// logs could, with work, make two sets of records with one digest, so that a node that missed one
-/// of them does not learn of it by comparing; what is told when it changes reaches it still. A
-/// secret would have to be agreed on, kept and changed, which is more than that is worth.
+/// The key is **not secret**, because cluster names appear in certificates. An attacker that knows
+/// it and controls names in logs could, with effort, craft two record sets with the same digest.
+/// Anti-entropy would then miss the difference, although pushed updates would still arrive.
+/// Distributing, storing and rotating a secret key would cost more than this risk justifies.
 pub fn key_of(cluster: &str) -> Key {
     blake3::derive_key("watchfire 2026-11 digests of replicated threats", cluster.as_bytes())
 }
 
-/// Where an id belongs.
+/// The address of a bucket.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Place {
-    /// Its partition.
     pub partition: u8,
-    /// Its bucket therein.
     pub bucket: u8,
 }
 
 impl Place {
-    /// The place of an id. Ids are hashes, so their first bits spread evenly.
+    /// Returns the bucket of an id. Ids are hashes, so their leading bits are uniform.
     pub const fn of(id: ThreatId) -> Self {
         Self { partition: (id.0 >> 120) as u8, bucket: (id.0 >> 112) as u8 }
     }
 
-    /// The least id that belongs here.
+    /// Returns the smallest id in the bucket.
     pub const fn first(self) -> ThreatId {
         ThreatId((self.partition as u128) << 120 | (self.bucket as u128) << 112)
     }
 
-    /// The greatest id that belongs here.
+    /// Returns the greatest id in the bucket.
     pub const fn last(self) -> ThreatId {
         ThreatId(self.first().0 | ((1 << 112) - 1))
     }
 }
 
-/// Hash of a record's canonical bytes.
+/// Returns the keyed hash of a record's canonical bytes.
 pub fn of_bytes(key: &Key, bytes: &[u8]) -> u64 {
     let hash = blake3::keyed_hash(key, bytes);
     let mut first = [0; 8];
@@ -59,14 +57,13 @@ pub fn of_bytes(key: &Key, bytes: &[u8]) -> u64 {
     u64::from_le_bytes(first)
 }
 
-/// The digests of the buckets of a partition in which there never was anything.
+/// The bucket digests of a partition that was never written.
 const NOTHING: &[u64; FAN] = &[0; FAN];
 
 /// The digests of a set.
 #[derive(Clone, Debug)]
 pub struct Digests {
-    /// Those of a partition are made with its first record: a small set has few, and all of them
-    /// are half a mebibyte.
+    /// Allocated per partition on first write, because all of them together take 512 KiB.
     buckets: Vec<Option<Box<[u64; FAN]>>>,
     partitions: [u64; FAN],
 }
@@ -79,7 +76,7 @@ impl Default for Digests {
 
 impl PartialEq for Digests {
     fn eq(&self, other: &Self) -> bool {
-        // What came and went is as what never was.
+        // An emptied partition equals one that was never allocated.
         let same = |partition| self.buckets(partition) == other.buckets(partition);
         self.partitions == other.partitions && (0..=u8::MAX).all(same)
     }
@@ -88,7 +85,7 @@ impl PartialEq for Digests {
 impl Eq for Digests {}
 
 impl Digests {
-    /// Puts a record's hash in, or takes it out: both are the same operation.
+    /// Adds or removes a record's hash. With XOR, both are the same operation.
     pub fn toggle(&mut self, place: Place, hash: u64) {
         let buckets =
             self.buckets[usize::from(place.partition)].get_or_insert_with(|| Box::new([0; FAN]));
@@ -96,17 +93,17 @@ impl Digests {
         self.partitions[usize::from(place.partition)] ^= hash;
     }
 
-    /// One digest a partition.
+    /// Returns the digest of each partition.
     pub const fn partitions(&self) -> &[u64; FAN] {
         &self.partitions
     }
 
-    /// The digests of a partition's buckets.
+    /// Returns the bucket digests of a partition.
     pub fn buckets(&self, partition: u8) -> &[u64; FAN] {
         self.buckets[usize::from(partition)].as_deref().unwrap_or(NOTHING)
     }
 
-    /// One digest of all.
+    /// Returns the digest of the whole set.
     pub fn all(&self) -> u64 {
         self.partitions.iter().fold(0, |all, p| all ^ p)
     }

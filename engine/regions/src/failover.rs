@@ -1,9 +1,9 @@
-//! Who gets what a failed or drained node had, and what goes home again: a plan of commands that
-//! can be read before it runs.
+//! Failover planning: reassigns the workloads of failed and draining nodes, and moves workloads
+//! back home. The result is a plan of commands that can be reviewed before it runs.
 //!
-//! Each command expects the epoch that was seen, so that a plan which was overtaken is refused by
-//! the log and not half right. The plan is worked out to its end: applied to the same situation,
-//! there is nothing left to plan. What is in order is not touched.
+//! Each command carries the expected epoch, so the control log rejects a stale plan. Planning runs
+//! to a fixed point: after the plan is applied, the same conditions yield an empty plan. Healthy
+//! placements are never touched.
 
 mod plan;
 
@@ -15,31 +15,31 @@ use std::collections::BTreeMap;
 use threat::Text;
 use threat::mutants::{Mutant, is_live};
 
-/// A node is given what has lost its owner up to so many percent of its capacity.
+/// Maximum utilization, in percent, up to which a node takes over orphaned workloads.
 pub const FULL: u64 = 100;
 
-/// What has an owner goes home only up to so many percent: less than [`FULL`], so that what left a
-/// node because it was full does not go back and forth.
+/// Maximum utilization, in percent, for moving a workload that has a healthy owner. The gap to
+/// [`MAX_FILL`] is hysteresis against oscillation.
 pub const HOME_FULL: u64 = 80;
 
-/// What a plan may do.
+/// The kinds of moves that a plan may contain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Policy {
     /// Whether a workload may go to any region when neither of its own can take it. It has no
     /// checkpoint there, and that region becomes its failover region.
     pub elsewhere: bool,
-    /// Whether workloads go home when their home can take them again.
+    /// Whether workloads return home once their home region can take them.
     pub failback: bool,
 }
 
 impl Default for Policy {
-    /// Anywhere rather than nowhere, and home again.
+    /// Favors availability: any region is allowed, and failback is on.
     fn default() -> Self {
         Self { elsewhere: true, failback: true }
     }
 }
 
-/// Plans what has to move in this situation, and nothing else.
+/// Plans the moves that the current conditions require, and no others.
 pub fn plan(log: &ControlLog, situation: &Situation, policy: Policy) -> Plan {
     if is_in_order(log, situation) {
         return Plan::default();
@@ -50,8 +50,8 @@ pub fn plan(log: &ControlLog, situation: &Situation, policy: Policy) -> Plan {
         at: BTreeMap::new(),
         unplaced: BTreeMap::new(),
     };
-    // What moves makes room for others. Each round after the first brings something to its place,
-    // from where it does not leave, so that there are no more rounds than workloads.
+    // Moves free up capacity for other moves. Each round after the first puts at least one workload
+    // in its final place, which bounds the number of rounds.
     for _ in 0..=2 * log.workloads().all().len() {
         let lost = planner.place_lost();
         let home = planner.bring_home();
@@ -62,8 +62,8 @@ pub fn plan(log: &ControlLog, situation: &Situation, policy: Policy) -> Plan {
     planner.finish()
 }
 
-/// Whether all workloads are at home with sound owners, as they are most of the time; the leader
-/// asks all the time.
+/// Returns whether every workload has a healthy owner in its home region. This is the fast path: it
+/// usually holds, and the leader checks it constantly.
 fn is_in_order(log: &ControlLog, situation: &Situation) -> bool {
     let present = log.nodes().present().iter();
     let sound = present.filter(|(id, n)| standing(situation, **id, &n.region) == Standing::Sound);
@@ -72,11 +72,11 @@ fn is_in_order(log: &ControlLog, situation: &Situation) -> bool {
     all.all(|w| w.owner.is_some_and(|owner| regions.get(&owner) == Some(&&w.home)))
 }
 
-/// Where a workload would be.
+/// The planned assignment of a workload.
 #[derive(Clone, Debug)]
 struct At {
     owner: u64,
-    /// Another region instead of its failover region.
+    /// A new failover region, if the owner is in neither of the workload's regions.
     failover: Option<Text>,
     reason: Reason,
     fill: u64,
@@ -85,9 +85,9 @@ struct At {
 struct Planner<'a> {
     place: Placement<'a>,
     policy: Policy,
-    /// What moved, by workload.
+    /// Planned assignments by workload.
     at: BTreeMap<u32, At>,
-    /// Which found no place, and what was wrong with its owner.
+    /// Workloads that no node can take, with the reason why they should move.
     unplaced: BTreeMap<u32, Reason>,
 }
 
@@ -96,7 +96,8 @@ impl Planner<'_> {
         self.at.get(&number).map(|at| at.owner).or(workload.owner)
     }
 
-    /// Gives what has no owner, or one that must not keep it, to the best one that has room.
+    /// Assigns each workload without a healthy owner to the best node with room. Returns whether
+    /// any moved.
     fn place_lost(&mut self) -> bool {
         let mut any = false;
         let standing = |number, workload: &Workload| {
@@ -124,9 +125,9 @@ impl Planner<'_> {
         any
     }
 
-    /// The node to take over. A region that has the state comes first, home before failover, so
-    /// that a single node's end does not send its work to another continent; then home although it
-    /// lags; then any region if that is allowed.
+    /// Picks the node to take over. Regions that have the workload's state come first, home before
+    /// failover, so that one node's failure does not move work to another continent. Lagging
+    /// regions come next, and then any region if the policy allows it.
     fn backup(&self, number: u32, workload: &Workload) -> Option<(u64, u64, Option<Text>)> {
         let situation = self.place.situation;
         let demand = situation.demand(number);
@@ -143,7 +144,8 @@ impl Planner<'_> {
         Some((node, fill, self.place.region(node).cloned()))
     }
 
-    /// Moves back what is away from a home that is all there, and has its state and room.
+    /// Moves workloads back to a fully recovered home region that has their state and room. Returns
+    /// whether any moved.
     fn bring_home(&mut self) -> bool {
         let mut any = false;
         if !self.policy.failback {

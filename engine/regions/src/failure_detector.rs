@@ -1,9 +1,8 @@
-//! Suspects peers whose heartbeats stay away for longer than usual: the phi accrual failure
-//! detector (Hayashibara, Défago, Yared, Katayama: "The phi accrual failure detector", SRDS 2004),
-//! with what a cluster in production needs besides: lost heartbeats count as usual, a link that
-//! flaps does not flap the state, and an observer that was itself stopped suspects nobody.
+//! A phi accrual failure detector (Hayashibara, Défago, Yared, Katayama: "The phi accrual failure
+//! detector", SRDS 2004). It adds three things for production use: tolerance of lost heartbeats,
+//! flap damping, and compensation for pauses of the observer itself.
 //!
-//! What one observer sees removes nobody: its peers have to agree.
+//! One observer's suspicion never evicts a node; that takes a quorum.
 
 mod limits;
 mod peer;
@@ -16,41 +15,43 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// What a peer is taken for.
+/// The observed liveness of a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// It beats as it always did.
+    /// Heartbeats arrive as usual.
     Alive,
-    /// It is late. Nothing new is given to it; nothing is taken from it.
+    /// Heartbeats are late. The peer keeps its workloads but gets no new ones.
     Suspect,
-    /// It is silent for too long, or has not been steady for long enough since.
+    /// The peer has been silent for too long, and has not yet been stable for long enough to
+    /// recover.
     Dead,
 }
 
-/// When a peer is suspected.
+/// Failure detector thresholds.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Settings {
-    /// How often a peer beats.
+    /// The heartbeat interval.
     pub period: Duration,
-    /// So much silence beyond the usual costs nothing: a few heartbeats lost in a row are no news,
-    /// and the normal distribution of the paper has no tail for them.
+    /// Extra silence that is tolerated. A few consecutive lost heartbeats are normal, and the
+    /// paper's normal distribution has no tail for them.
     pub pause: Duration,
-    /// Deviation of the intervals, at least: a perfectly regular link would make a millisecond of
-    /// lateness a proof of death.
+    /// Lower bound on the standard deviation of the intervals. Without it, a millisecond of delay
+    /// on a perfectly regular link would count as a failure.
     pub min_deviation: Duration,
-    /// From this phi on it is suspect: one wrong suspicion in 10^phi heartbeats of a usual link.
+    /// The phi at which a peer becomes suspect. A typical link yields one false suspicion in 10^phi
+    /// heartbeats.
     pub suspect: f64,
-    /// From this phi on it is dead.
+    /// The phi at which a peer is declared dead.
     pub dead: f64,
-    /// After so much silence it is dead whatever its past: intervals that grow slowly must not
-    /// teach the detector to wait for ever.
+    /// The silence after which a peer is dead regardless of its history, so that slowly growing
+    /// intervals cannot train the detector to wait forever.
     pub silence: Duration,
 }
 
 impl Default for Settings {
-    /// For heartbeats every 500 ms: suspect after about 2.0 s and dead after about 2.3 s on a good
-    /// link, a little later on one that loses a tenth.
+    /// For 500 ms heartbeats on a good link, a peer is suspect after about 2.0 s and dead after
+    /// about 2.3 s. With 10% loss it takes slightly longer.
     fn default() -> Self {
         Self {
             period: Duration::from_millis(500),
@@ -63,60 +64,53 @@ impl Default for Settings {
     }
 }
 
-/// A peer is taken for something else from now on.
+/// A change in a peer's liveness.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Change {
-    /// Which.
     pub peer: u64,
-    /// Before.
     pub from: State,
-    /// After.
     pub to: State,
-    /// The suspicion at that time.
+    /// The suspicion level at the time of the change.
     pub phi: f64,
 }
 
-/// What an operator sees of a peer.
+/// The detector's statistics for one peer, for operators.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PeerView {
-    /// What it is taken for.
     pub state: State,
-    /// The suspicion now.
     pub phi: f64,
-    /// Mean of the intervals between its heartbeats.
+    /// The mean heartbeat interval.
     pub mean: Duration,
-    /// Their deviation.
+    /// The standard deviation of the intervals.
     pub deviation: Duration,
-    /// How often it fell from alive within the time that is remembered.
+    /// Number of recent transitions out of the alive state.
     pub falls: u32,
-    /// Heartbeats in a row that it has to give before it counts as alive; 0 when it is.
+    /// Consecutive heartbeats still needed to recover; 0 for a live peer.
     pub owes: u32,
 }
 
-/// Why a peer is not watched.
+/// A failure to start watching a peer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// There are as many as may be.
     #[error("{PEERS} peers are watched already, which is the limit")]
     Full,
 }
 
-/// What one observer thinks of its peers.
+/// One observer's failure detector for all its peers.
 #[derive(Clone, Debug)]
 pub struct FailureDetector {
     settings: Settings,
     peers: BTreeMap<u64, Peer>,
-    /// When the observer last ran.
+    /// The time of the last call.
     ran: Option<Duration>,
-    /// For how long it has run: time in which it was stopped is not in it. Silence is measured by
-    /// this, since nobody can be heard by one that does not listen.
+    /// The observer's running time, excluding pauses. Silence is measured on this clock, because a
+    /// paused observer cannot receive heartbeats.
     awake: Duration,
     pauses: u64,
     strangers: u64,
 }
 
 impl FailureDetector {
-    /// One that watches nobody yet.
     pub const fn new(settings: Settings) -> Self {
         Self {
             settings,
@@ -128,10 +122,10 @@ impl FailureDetector {
         }
     }
 
-    /// Watches a peer from now on; it has [`SETTLE`] until its first heartbeat is due.
+    /// Starts watching a peer, which has [`GRACE_PERIOD`] until its first heartbeat is due.
     ///
     /// # Errors
-    /// [`Error::Full`] when [`PEERS`] are watched.
+    /// Returns [`Error::Full`] if [`MAX_PEERS`] peers are already watched.
     pub fn watch(&mut self, now: Duration, peer: u64) -> Result<(), Error> {
         self.run(now);
         if !self.peers.contains_key(&peer) {
@@ -143,12 +137,11 @@ impl FailureDetector {
         Ok(())
     }
 
-    /// Watches it no more.
     pub fn forget(&mut self, peer: u64) {
         self.peers.remove(&peer);
     }
 
-    /// A heartbeat arrived. One of a stranger is counted and has no effect.
+    /// Records a heartbeat. One from an unwatched peer is only counted.
     pub fn heartbeat(&mut self, now: Duration, peer: u64, changes: &mut Vec<Change>) {
         self.run(now);
         let (awake, settings) = (self.awake, &self.settings);
@@ -157,14 +150,14 @@ impl FailureDetector {
             return;
         };
         let from = known.state;
-        // One that is alive stays so with a heartbeat: nobody is told of its phi.
+        // A live peer stays alive and produces no change, so its phi is not needed.
         let phi = if from == State::Alive { 0.0 } else { known.phi(awake, settings) };
         known.heartbeat(awake, settings);
         told(peer, from, known.state, phi, changes);
     }
 
-    /// Time passes. To be called at least every [`TICK`]: from how seldom it is called the observer
-    /// knows that it was stopped.
+    /// Advances time. Call this at least every [`TICK_INTERVAL`]: the observer detects its own
+    /// pauses from the gaps between calls.
     pub fn tick(&mut self, now: Duration, changes: &mut Vec<Change>) {
         self.run(now);
         for (peer, known) in &mut self.peers {
@@ -177,51 +170,48 @@ impl FailureDetector {
         }
     }
 
-    /// The suspicion of a peer: minus the decimal logarithm of the probability that a heartbeat
-    /// comes as late as it is by now.
+    /// Returns a peer's suspicion level: `-log10` of the probability that a heartbeat is at least
+    /// this late.
     pub fn phi(&self, now: Duration, peer: u64) -> Option<f64> {
         self.peers.get(&peer).map(|p| p.phi(self.awake_at(now), &self.settings))
     }
 
-    /// What a peer is taken for.
     pub fn state(&self, peer: u64) -> Option<State> {
         self.peers.get(&peer).map(|p| p.state)
     }
 
-    /// The peers that are taken for dead.
     pub fn dead(&self) -> impl Iterator<Item = u64> + '_ {
         self.peers.iter().filter(|(_, p)| p.state == State::Dead).map(|(id, _)| *id)
     }
 
-    /// The peers that are watched.
     pub fn peers(&self) -> impl Iterator<Item = u64> + '_ {
         self.peers.keys().copied()
     }
 
-    /// All peers, for people.
+    /// Returns the statistics of all peers.
     pub fn view(&self, now: Duration) -> BTreeMap<u64, PeerView> {
         let awake = self.awake_at(now);
         self.peers.iter().map(|(id, p)| (*id, p.view(awake, &self.settings))).collect()
     }
 
-    /// How often the observer found that it had been stopped.
+    /// Returns the number of detected observer pauses.
     pub const fn pauses(&self) -> u64 {
         self.pauses
     }
 
-    /// Heartbeats of those that are not watched.
+    /// Returns the number of heartbeats from unwatched peers.
     pub const fn strangers(&self) -> u64 {
         self.strangers
     }
 
-    /// The observer's own time at `now`, without what it slept.
+    /// Returns the observer's running time at `now`, excluding pauses.
     fn awake_at(&self, now: Duration) -> Duration {
         let gap = self.ran.map_or(Duration::ZERO, |ran| now.saturating_sub(ran));
         self.awake + if gap > OBSERVER_GAP { Duration::ZERO } else { gap }
     }
 
-    /// The observer runs at `now`. If it was stopped before, all peers get time to be heard again:
-    /// their heartbeats wait in buffers, or their connections have to be made anew.
+    /// Advances the observer's clock. After a pause, every peer gets a new grace period, because
+    /// its heartbeats may be buffered or its connection may need to be reestablished.
     fn run(&mut self, now: Duration) {
         let stopped = self.ran.is_some_and(|ran| now.saturating_sub(ran) > OBSERVER_GAP);
         self.awake = self.awake_at(now);

@@ -33,7 +33,7 @@ impl fmt::Display for Level {
     }
 }
 
-/// Something that every member must understand before any member uses it.
+/// A capability that every member must support before any member uses it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Feature {
     /// Everything in the first release.

@@ -1,8 +1,9 @@
-//! Gossip: to which members a node sends changes, and when it compares its state with which of
-//! them. Comparing finds what was not sent or got lost, so that no slow member holds others back.
+//! Gossip scheduling: decides to which members a node pushes changes, and when it runs anti-entropy
+//! with each. Anti-entropy repairs skipped and lost pushes, so a slow member never holds back the
+//! others.
 //!
-//! The caller sends the messages and reports the results: [`Links`] has a member's state, a
-//! [`Comparison`] leads through the messages of [`anti_entropy`](crate::anti_entropy).
+//! The caller sends the messages and reports the results. [`GossipLinks`] tracks each member, and a
+//! [`SyncSession`] drives the [`anti_entropy`](crate::anti_entropy) protocol.
 
 mod comparison;
 
@@ -12,34 +13,34 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use threat::entropy::Rng;
 
-/// Batches to one member that are on their way.
+/// Maximum number of unacknowledged batches per member.
 pub const IN_FLIGHT: usize = 4;
 
-/// Pause before a member that did not answer is asked again, so that what was missed while a link
-/// was down is repaired at once when it heals.
+/// Delay before retrying an unresponsive member. It is short so that repair starts as soon as a
+/// link heals.
 pub const PROBE_EVERY: Duration = Duration::from_millis(200);
 
-/// A member that began to compare with this node so recently repairs both sides; beginning beside
-/// it would send all of it twice.
+/// A member that started a sync with this node so recently is repairing both sides. A second sync
+/// would send everything twice.
 pub const ASKED_LATELY: Duration = Duration::from_secs(1);
 
-/// What is known of the link to one member. Times are steady ones of this node.
+/// The state of the link to one member. Times are on the local monotonic clock.
 #[derive(Clone, Debug, Default)]
 pub struct Link {
-    /// Whether it answered when it was last asked.
+    /// Whether the member responded to the last request.
     pub answers: bool,
-    /// When both last compared what they know.
+    /// The time of the last completed sync round.
     pub compared: Option<Duration>,
-    /// Whether they then knew the same.
+    /// Whether that round found the replicas equal.
     pub equal: bool,
-    /// Batches that were not sent to it, or got lost.
+    /// Number of batches that were skipped or lost.
     pub missed: u64,
-    /// Why it does not answer.
+    /// The error that made the member unreachable.
     pub trouble: Option<String>,
-    /// Both have compared since it last failed to answer.
+    /// Whether a sync has completed since the last failure.
     settled: bool,
     comparing: bool,
-    /// It missed something after the last comparison began, which may not have seen that.
+    /// Whether the member missed a batch after the last sync began, which that sync may not cover.
     behind: bool,
     in_flight: usize,
     tried: Option<Duration>,
@@ -50,12 +51,12 @@ pub struct Link {
 #[derive(Clone, Debug, Default)]
 pub struct Links {
     all: BTreeMap<u64, Link>,
-    /// When a member drawn at random is compared with.
+    /// The time of the next sync with a random member.
     next: Option<Duration>,
 }
 
 impl Links {
-    /// Forgets those that are no members any more, and learns of new ones.
+    /// Adds links to new members and drops those to former members.
     pub fn know(&mut self, members: &BTreeSet<u64>) {
         self.all.retain(|id, _| members.contains(id));
         for id in members {
@@ -63,17 +64,17 @@ impl Links {
         }
     }
 
-    /// The link to each member.
     pub const fn all(&self) -> &BTreeMap<u64, Link> {
         &self.all
     }
 
-    /// Those that answer.
+    /// Returns the reachable members.
     pub fn answering(&self) -> BTreeSet<u64> {
         self.all.iter().filter(|(_, link)| link.answers).map(|(id, _)| *id).collect()
     }
 
-    /// Whether a batch is to be sent to it now; if so it counts as on its way.
+    /// Reserves an in-flight slot for a batch. Returns `false` and counts a miss if the member is
+    /// unreachable or has no free slot.
     pub fn may_send(&mut self, id: u64) -> bool {
         let Some(link) = self.all.get_mut(&id) else { return false };
         let may = link.answers && link.in_flight < IN_FLIGHT;
@@ -85,14 +86,14 @@ impl Links {
         may
     }
 
-    /// It has a batch.
+    /// Records that a batch was delivered.
     pub fn arrived(&mut self, id: u64) {
         if let Some(link) = self.all.get_mut(&id) {
             link.in_flight = link.in_flight.saturating_sub(1);
         }
     }
 
-    /// A batch got lost on the way to it.
+    /// Records that a batch was lost.
     pub fn lost(&mut self, id: u64, trouble: String) {
         self.arrived(id);
         self.failed(id, trouble);
@@ -101,23 +102,23 @@ impl Links {
         }
     }
 
-    /// It did not answer.
+    /// Marks a member as unreachable.
     pub fn failed(&mut self, id: u64, trouble: String) {
         if let Some(link) = self.all.get_mut(&id) {
             (link.answers, link.settled, link.trouble) = (false, false, Some(trouble));
         }
     }
 
-    /// It asked this node to compare.
+    /// Records that the member started a sync with this node.
     pub fn asked(&mut self, id: u64, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
             link.asked = Some(now);
         }
     }
 
-    /// With whom comparisons begin now: members whose link failed or is new, those that missed
-    /// something and have nothing on its way any more, and now and then, after a time drawn between
-    /// `least` and `greatest`, any that answers.
+    /// Starts the syncs that are due and returns their peers: members with a new or failed link,
+    /// members that missed a batch and have none in flight, and one random reachable member at
+    /// random intervals between `min` and `max`.
     pub fn begin(
         &mut self,
         now: Duration,
@@ -128,7 +129,7 @@ impl Links {
         if self.next.is_none_or(|next| now >= next) {
             let idle = |(id, link): (&u64, &Link)| (link.answers && !link.comparing).then_some(*id);
             let idle: Vec<u64> = self.all.iter().filter_map(idle).collect();
-            // Not all at once after a start.
+            // Skip the first one, so that nodes do not all sync at startup.
             with.extend(self.next.and_then(|_| rng.pick(&idle)));
             self.next = Some(now + least + (greatest - least).mul_f64(rng.unit()));
         }
@@ -149,21 +150,21 @@ impl Links {
         self.all.iter().filter(|(_, link)| due(link)).map(|(id, _)| *id).collect()
     }
 
-    /// A comparison has ended, whatever came of it.
+    /// Records the end of a sync, successful or not.
     pub fn end(&mut self, id: u64, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
             (link.comparing, link.tried) = (false, Some(now));
         }
     }
 
-    /// It answers the first message of a comparison; whether it asked for one itself a moment ago.
+    /// Marks the member as reachable. Returns whether it recently started a sync of its own.
     fn answered(&mut self, id: u64, now: Duration) -> bool {
         let Some(link) = self.all.get_mut(&id) else { return false };
         link.answers = true;
         link.asked.is_some_and(|at| now.saturating_sub(at) < ASKED_LATELY)
     }
 
-    /// Both compared what they know.
+    /// Records a completed sync round.
     fn compared(&mut self, id: u64, equal: bool, now: Duration) {
         if let Some(link) = self.all.get_mut(&id) {
             (link.compared, link.equal, link.settled) = (Some(now), equal, true);

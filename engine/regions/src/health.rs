@@ -1,4 +1,4 @@
-//! What will hurt a node before long: a certificate that ends, a clock that is off, a full disk.
+//! Early warnings about a node: an expiring certificate, clock skew and low disk space.
 
 use crate::clock::AHEAD_SECS;
 use std::collections::BTreeMap;
@@ -7,36 +7,36 @@ use std::time::Duration;
 const HOUR: Duration = Duration::from_secs(3_600);
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// A certificate is warned of when less time than this is left, and less than a third of its life:
-/// some are valid for a week.
+/// A certificate triggers a warning when it has less than this left, and also less than a third of
+/// its lifetime, because some are valid for only a week.
 pub const CERTIFICATE_LEFT: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// A clock that is off by more seconds than this is warned of. Leases compare no clocks, but what
-/// is said of threats is ordered by wall time, and from half of [`AHEAD_SECS`] on a node reckons
-/// with the clocks of the others instead of its own. One that nothing sets is off by a few seconds
-/// a day: from a sixth of that on, there are days left to mend it.
+/// Clock skew in seconds that triggers a warning. Leases never compare clocks, but triage updates
+/// are ordered by wall time, and from half of [`MAX_SKEW_SECS`] a node relies on its peers' clocks
+/// instead. An unsynchronized clock drifts a few seconds per day, so warning at a sixth of that
+/// leaves days to fix it.
 pub const CLOCK_OFF: f64 = AHEAD_SECS / 12.0;
 
-/// A disk with fewer free bytes is warned of, since a full one ends the node. What a node writes at
-/// once is a bundle and a checkpoint, of up to 256 MiB each, and threats of up to 512 MiB when it
-/// was away: this is twice as much.
+/// Less free space triggers a warning, because a full disk stops the node. This is twice the
+/// largest burst of writes: a bundle and a checkpoint of up to 256 MiB each, and up to 512 MiB of
+/// findings after an outage.
 pub const ROOM: u64 = 2 << 30;
 
-/// What a warning is about.
+/// The subject of a warning.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Concern {
-    /// The node's certificate.
+    /// The node's certificate expires soon.
     Certificate,
-    /// A new one that it does not get.
+    /// Certificate renewal is failing.
     Renewal,
-    /// Its wall clock.
+    /// The wall clock is skewed.
     Clock,
-    /// The disk with its data.
+    /// The data disk is nearly full.
     Disk,
 }
 
 impl Concern {
-    /// After what time a warning that lasts is told again.
+    /// Returns the interval at which a persistent warning is repeated.
     const fn again(self) -> Duration {
         match self {
             Self::Certificate => DAY,
@@ -45,25 +45,24 @@ impl Concern {
     }
 }
 
-/// How it is with a node.
+/// The health measurements of a node.
 #[derive(Clone, Debug, Default)]
 pub struct Vitals {
-    /// For how long its certificate is still valid, and for how long it is in all; nothing if that
-    /// has no end.
+    /// The certificate's remaining and total lifetime, or `None` if it does not expire.
     pub certificate: Option<(Duration, Duration)>,
-    /// Why it does not get a new one, though it is time.
+    /// The error that prevents an overdue certificate renewal.
     pub not_renewed: Option<String>,
-    /// By how many seconds its wall clock is ahead of most nodes' clocks; negative behind them.
+    /// Seconds by which the wall clock is ahead of the cluster median; negative if behind.
     pub clock_ahead: f64,
-    /// Free bytes on the disk with its data; nothing where the host does not tell.
+    /// Free bytes on the data disk, if the host reports them.
     pub room: Option<u64>,
 }
 
-/// Warnings, in words for a person.
+/// Human-readable warnings by subject.
 pub type Warnings = BTreeMap<Concern, String>;
 
 impl Vitals {
-    /// What to warn of.
+    /// Returns the warnings that currently apply.
     pub fn warnings(&self) -> Warnings {
         let ends = |(left, life): &(Duration, Duration)| *left < CERTIFICATE_LEFT.min(*life / 3);
         let certificate = self.certificate.filter(ends).map(|(left, _)| {
@@ -104,12 +103,12 @@ impl Vitals {
     }
 }
 
-/// When what was told last.
+/// A rate limiter that tracks when each warning was last emitted.
 #[derive(Debug, Default)]
 pub struct Told(BTreeMap<Concern, Duration>);
 
 impl Told {
-    /// Those of the warnings that are to be told at `now`, of any clock that does not jump.
+    /// Returns the warnings that are due at monotonic time `now` and marks them as emitted.
     pub fn due(&mut self, mut warnings: Warnings, now: Duration) -> Warnings {
         warnings.retain(|concern, _| {
             let due = self.0.get(concern).is_none_or(|told| now >= *told + concern.again());

@@ -1,11 +1,18 @@
-//! What nodes in several regions agree on or share, as machines without I/O: time, randomness and
-//! messages are arguments, so that production and simulation run the same code. [`control_log`] is
-//! replicated by consensus, [`threats`] by [`gossip`]. [`failure_detector`] suspects peers, and
-//! [`agreement`] decides which have failed. [`lease`] says which owner may act, [`spread`] divides
-//! the workloads among regions, [`failover`] plans takeovers, [`orders`] are operators' orders for
-//! regions, and [`balancer`] evens out the load. [`peer_time`] bounds a wall clock by those of the
-//! other nodes, [`health`] warns of what will hurt a node, and [`rollout`] rolls new models out and
-//! back. [`roles`] say who may do what, and [`features`] what a cluster of mixed releases may use.
+//! Cluster coordination logic as sans-I/O state machines. Time, randomness and messages are
+//! arguments, so production and simulation run the same code. Networking, storage and Raft itself
+//! are in the `cluster` crate.
+//!
+//! Start with the two kinds of replicated state: the [`control_log`], which Raft replicates, and
+//! [`findings`], a CRDT that spreads by [`gossip`] and [`anti_entropy`]. The other modules build on
+//! them:
+//!
+//! - Failure handling: [`failure_detector`] suspects peers, [`agreement`] declares them failed by
+//!   quorum, and [`lease`] decides which owner may act.
+//! - Placement: [`spread`] divides workloads among regions, [`failover`] plans takeovers,
+//!   [`balancer`] evens out load, and [`directives`] holds operator overrides for regions.
+//! - Operations: [`rollout`] deploys and rolls back models, [`roles`] defines RBAC, [`features`]
+//!   gates commands in mixed-version clusters, [`health`] raises early warnings, and [`peer_time`]
+//!   bounds the wall clock by those of the peers.
 
 pub mod agreement;
 pub mod anti_entropy;

@@ -1,5 +1,5 @@
-//! What people ordered for whole regions: flags of the control log, so that an order outlives the
-//! leader that heard it and the command that gave it.
+//! Operator directives for whole regions. They are stored as control log flags, so they outlive
+//! both the leader and the command that issued them.
 
 use crate::agreement::Subject;
 use crate::control_log::{Command, Settings};
@@ -9,29 +9,29 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use threat::Text;
 
-/// What a flag's name begins with. It leaves 57 bytes for the region's; of a longer one the log
-/// refuses the order and says so.
+/// The flag name prefix. It leaves 57 bytes for the region name; the control log rejects longer
+/// ones.
 const FLAG: &str = "region:";
 
-/// Whether a flag of this name is an order.
+/// Returns whether a flag with this name holds a directive.
 pub fn is_flag(name: &str) -> bool {
     name.starts_with(FLAG)
 }
 
-/// An order for a region, until it is taken back.
+/// An operator override for a region, in force until it is cleared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Order {
-    /// It is to be emptied, as for maintenance: its nodes hand over what they have, and get none.
+    /// Moves all workloads off the region and assigns it no new ones, as for maintenance.
     Drain,
-    /// It counts as failed, whatever is seen of it.
+    /// Treats the region as failed, regardless of its observed health.
     Failover,
-    /// It counts as cut off: as failed, and none of its nodes gets a lease.
+    /// Treats the region as partitioned: it counts as failed, and its nodes get no leases.
     Isolate,
 }
 
 impl Order {
-    /// The value of its flag.
+    /// Returns the flag value.
     pub const fn word(self) -> &'static str {
         match self {
             Self::Drain => "drain",
@@ -40,7 +40,7 @@ impl Order {
         }
     }
 
-    /// The order of a flag's value.
+    /// Parses a flag value.
     pub fn of(word: &str) -> Option<Self> {
         [Self::Drain, Self::Failover, Self::Isolate].into_iter().find(|o| o.word() == word)
     }
@@ -52,7 +52,7 @@ impl Display for Order {
     }
 }
 
-/// The orders that hold, by region. Values that are none are left out.
+/// Returns the active directives by region, skipping invalid flag values.
 pub fn all(settings: &Settings) -> BTreeMap<Text, Order> {
     let flags = settings.flags().iter();
     let order = |(name, value): (&Text, &Text)| {
@@ -61,13 +61,13 @@ pub fn all(settings: &Settings) -> BTreeMap<Text, Order> {
     flags.filter_map(order).collect()
 }
 
-/// The command that sets an order, or ends any.
+/// Returns the command that sets or clears a region's directive.
 pub fn command(region: &str, order: Option<Order>) -> Command {
     let name = Text::from(format!("{FLAG}{region}"));
     Command::SetFlag { name, value: order.map(|o| o.word().into()) }
 }
 
-/// Notes the orders in the situation.
+/// Marks regions as draining or failed according to `directives`.
 pub fn apply(orders: &BTreeMap<Text, Order>, situation: &mut Situation) {
     for (region, order) in orders {
         let subject = Subject::Region(region.clone());

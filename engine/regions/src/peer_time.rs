@@ -1,19 +1,19 @@
-//! The time by the other nodes' clocks: bounds for a node whose own wall clock is wrong. Nodes
-//! refuse stamps from too far in the future ([`AHEAD_SECS`](crate::clock::AHEAD_SECS)), so what a
-//! node acknowledged whose clock had run ahead would reach nobody, and one whose clock had fallen
-//! behind would take nothing.
+//! Bounds the local wall clock by the clocks of the peers. Nodes reject stamps that are too far in
+//! the future ([`MAX_SKEW_SECS`](crate::clock::MAX_SKEW_SECS)), so without this a node with a fast
+//! clock could not replicate its acknowledged writes, and one with a slow clock would reject all
+//! updates.
 //!
-//! The median of all clocks, each as last reported and advanced by steady time, is right as long as
-//! most of them are (Lamport, Melliar-Smith: "Synchronizing clocks in the presence of faults", JACM
-//! 1985).
+//! The reference is the median of all clocks, each extrapolated from its last report by monotonic
+//! time. It is correct as long as most clocks are (Lamport, Melliar-Smith: "Synchronizing clocks in
+//! the presence of faults", JACM 1985).
 
 use crate::clock::AHEAD_SECS;
 use std::collections::BTreeMap;
 use std::time::Duration;
 use threat::Timestamp;
 
-/// How far a wall clock may be off the median, in microseconds: half of what is taken, so
-/// that clocks which differ by as much, and the way, still fit in.
+/// Maximum deviation from the median, in microseconds. It is half the accepted skew, which leaves
+/// room for differences between clocks and for network delay.
 const SLACK: i64 = (AHEAD_SECS * 1e6 / 2.0) as i64;
 
 /// The last reported time of each other node.
@@ -23,30 +23,30 @@ pub struct PeerTime {
 }
 
 impl PeerTime {
-    /// Node `node` said that it is `theirs`; that was at `now` of this node's steady time.
+    /// Records that `node` reported the wall time `theirs` at local monotonic time `now`.
     pub fn heard(&mut self, node: u64, theirs: Timestamp, now: Duration) {
         self.heard.insert(node, (theirs, now));
     }
 
-    /// Keeps what was heard of these nodes alone.
+    /// Drops the samples of nodes that fail the predicate.
     pub fn keep(&mut self, is_there: impl Fn(u64) -> bool) {
         self.heard.retain(|node, _| is_there(*node));
     }
 
-    /// The median of all clocks, this node's `wall` among them.
+    /// Returns the median of all clocks, including the local `wall`.
     pub fn median(&self, wall: Timestamp, now: Duration) -> Timestamp {
         let carried = |(theirs, at): &(Timestamp, Duration)| {
             let passed = i64::try_from(now.saturating_sub(*at).as_micros()).unwrap_or(i64::MAX);
             theirs.micros().saturating_add(passed)
         };
-        // Its own, too: so all nodes have the same clocks to choose from, and come to the same one.
+        // Include the local clock, so that all nodes take the median of the same set.
         let own = std::iter::once(wall.micros());
         let mut all: Vec<i64> = self.heard.values().map(carried).chain(own).collect();
         all.sort_unstable();
         all.get((all.len() - 1) / 2).map_or(wall, |median| Timestamp::from_micros(*median))
     }
 
-    /// The wall time to reckon with: `wall`, unless that is too far from what most others have.
+    /// Returns `wall`, clamped to the allowed deviation from the median.
     pub fn bound(&self, wall: Timestamp, now: Duration) -> Timestamp {
         let median = self.median(wall, now).micros();
         let (least, most) = (median.saturating_sub(SLACK), median.saturating_add(SLACK));

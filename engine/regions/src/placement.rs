@@ -1,47 +1,47 @@
-//! Where workloads could be: which nodes may take one, how full they are, and which regions have
-//! its state. Failover and the balancer look at it in the same way.
+//! The placement model shared by failover and the balancer: node eligibility, utilization, and the
+//! regions that have a workload's state.
 
 use crate::agreement::Subject;
 use crate::control_log::{ControlLog, Workload};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Text;
 
-/// A region has the state of a workload when its checkpoint is no further behind the newest one
-/// than so many events: about a second of one at the rate a node is asked for, which is read again
-/// from the source in less than the move takes.
+/// Maximum number of events by which a region's checkpoint may lag and still count as having the
+/// state. This is about one second at a node's target rate, which is reread faster than the move
+/// takes.
 pub const CATCH_UP: u64 = 10_000;
 
-/// The load of a workload when nothing was measured.
+/// The load assumed for an unmeasured workload.
 pub const DEMAND: u64 = 1;
 
-/// What is known about the cluster beside the control log. Demand and capacity are in one unit,
-/// such as events a second.
+/// The observed cluster state that is not in the control log. Demand and capacity share one unit,
+/// such as events per second.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Situation {
-    /// Who counts as failed by agreement.
+    /// Subjects that a quorum considers failed.
     pub failed: BTreeSet<Subject>,
-    /// What is to be emptied, by order of a person.
+    /// Subjects that an operator is draining.
     pub draining: BTreeSet<Subject>,
-    /// Nodes that are late: they keep what they have and get nothing new.
+    /// Nodes with late heartbeats. They keep their workloads but get no new ones.
     pub suspect: BTreeSet<u64>,
-    /// Regions whose nodes are just coming back: nothing goes home to them yet, or the first node
-    /// would get all of it.
+    /// Regions whose nodes are still returning. Failback waits, or the first node would get all the
+    /// work.
     pub gathering: BTreeSet<Text>,
-    /// What a node can do. A node without one gets nothing.
+    /// Capacity by node. A node without an entry gets no work.
     pub capacity: BTreeMap<u64, u64>,
-    /// The load of each workload; [`DEMAND`] where it is not known.
+    /// Load by workload; [`DEFAULT_DEMAND`] if absent.
     pub demand: BTreeMap<u32, u64>,
-    /// Up to which event the checkpoint of a workload in a region goes.
+    /// The checkpoint's event position, by workload and region.
     pub checkpoints: BTreeMap<(u32, Text), u64>,
 }
 
 impl Situation {
-    /// The load of the workload, at least one: nothing is free.
+    /// Returns the workload's load, which is at least 1.
     pub fn demand(&self, workload: u32) -> u64 {
         self.demand.get(&workload).copied().unwrap_or(DEMAND).max(1)
     }
 
-    /// By how many events the region's checkpoint is behind the newest one of the workload.
+    /// Returns the number of events by which the region's checkpoint lags the newest one.
     pub fn behind(&self, workload: u32, region: &Text) -> u64 {
         let mine = (workload, Text::default())..;
         let known = self.checkpoints.range(mine).take_while(|((w, _), _)| *w == workload);
@@ -50,13 +50,13 @@ impl Situation {
         newest.saturating_sub(here)
     }
 
-    /// Whether the region has enough of the workload's state to go on from.
+    /// Returns whether the region's checkpoint is recent enough to resume from.
     pub fn has_state(&self, workload: u32, region: &Text) -> bool {
         self.behind(workload, region) <= CATCH_UP
     }
 }
 
-/// Why a node may not keep a workload, or that it may.
+/// A node's eligibility to keep its workloads.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Standing {
     Sound,
@@ -65,14 +65,12 @@ pub(crate) enum Standing {
     Gone,
 }
 
-/// Nodes with what they bear, as the control log says, and as it would be after moves.
+/// Node loads according to the control log, updated as moves are planned.
 #[derive(Clone, Debug)]
 pub(crate) struct Placement<'a> {
     pub(crate) log: &'a ControlLog,
     pub(crate) situation: &'a Situation,
-    /// What each node bears.
     loads: BTreeMap<u64, u64>,
-    /// Of the nodes that are present.
     standings: BTreeMap<u64, Standing>,
 }
 
@@ -93,7 +91,7 @@ impl<'a> Placement<'a> {
         self.standings.get(&node).cloned().unwrap_or(Standing::Gone)
     }
 
-    /// Nodes that may be given something, of a region or of all.
+    /// Returns the nodes that may receive work, optionally limited to one region.
     pub(crate) fn takers(&self, region: Option<&Text>) -> impl Iterator<Item = u64> + '_ {
         let region = region.cloned();
         let here = move |r: &Text| region.as_ref().is_none_or(|region| r == region);
@@ -111,14 +109,16 @@ impl<'a> Placement<'a> {
         self.loads.get(&node).copied().unwrap_or_default()
     }
 
-    /// Percent of its capacity that the node bears; rounded up, so that 100 is not yet too much.
+    /// Returns the node's utilization in percent with `more` added. It rounds up, so 100 is still
+    /// within capacity.
     pub(crate) fn fill_with(&self, node: u64, more: u64) -> u64 {
         let (load, capacity) = (u128::from(self.load(node)), u128::from(self.capacity(node)));
         let percent = (load + u128::from(more)) * 100;
         u64::try_from(percent.div_ceil(capacity.max(1))).unwrap_or(u64::MAX)
     }
 
-    /// The region's node that would be least full with `demand` more, up to `full` percent.
+    /// Returns the node with the lowest utilization after adding `demand`, and that utilization, if
+    /// it is at most `max_fill` percent.
     pub(crate) fn least_full(
         &self,
         region: Option<&Text>,
@@ -142,7 +142,8 @@ impl<'a> Placement<'a> {
         self.log.nodes().present().get(&node).map(|n| &n.region)
     }
 
-    /// The workloads that fit, those that ask most first: they find room while there is some.
+    /// Returns the matching workloads by descending demand, so that large ones are placed while
+    /// there is room.
     pub(crate) fn largest_first(
         &self,
         fits: impl Fn(u32, &Workload) -> bool,
@@ -154,7 +155,7 @@ impl<'a> Placement<'a> {
     }
 }
 
-/// Whether a node of a region may keep what it has.
+/// Returns whether a node in `region` may keep its workloads.
 pub(crate) fn standing(situation: &Situation, node: u64, region: &Text) -> Standing {
     let subjects = [Subject::Node(node), Subject::Region(region.clone())];
     let among = |set: &BTreeSet<Subject>| subjects.iter().find(|s| set.contains(*s)).cloned();

@@ -1,5 +1,5 @@
-//! What people and programs may do, by their roles. An operator's role is in the certificate: one
-//! without a role is an administrator's. That of whoever signs in is in the control log.
+//! Role-based access control (RBAC). An operator's role is in their certificate; a certificate
+//! without a role grants `admin`. The roles of users and API keys are in the control log.
 
 use crate::control_log::STOPPED;
 use crate::orders;
@@ -8,34 +8,34 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// What can be changed.
+/// A class of objects that a role may modify. The lowercased variant name is the public permission
+/// name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Resource {
-    /// Logs that are to be judged.
+    /// Log ingestion.
     Events,
-    /// What analysts say of threats, and labels.
+    /// Finding triage and labels.
     Threats,
-    /// Approvals of people.
+    /// Approvals of response actions.
     Approvals,
-    /// Response playbooks, rules, and lists of indicators.
+    /// Response playbooks, rules and indicator lists.
     Playbooks,
-    /// Bundles of models.
+    /// Model bundles.
     Bundles,
     /// Regions and workloads.
     Regions,
-    /// Members, and names that are barred.
+    /// Cluster membership and barred names.
     Members,
-    /// Flags.
     Flags,
-    /// Keys, and what nodes agree on by themselves.
+    /// Keys, and state that the nodes manage themselves.
     Keys,
-    /// People and programs that sign in, with their roles.
+    /// Users, API keys and their roles.
     People,
 }
 
 impl Resource {
-    /// What is changed by a flag: some are orders for regions, models or responses.
+    /// Returns the resource that a flag controls. Some flags steer regions, models or responses.
     pub fn of_flag(name: &str) -> Self {
         match name {
             _ if orders::is_flag(name) => Self::Regions,
@@ -46,14 +46,14 @@ impl Resource {
     }
 }
 
-/// What a request needs, as `resource:action`.
+/// The permission that a request requires, written as `resource:action`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Permission {
-    /// To see anything.
+    /// Read access to everything.
     Read,
-    /// To change what is one's own, such as a password.
+    /// Write access to the caller's own account, such as the password.
     Own,
-    /// To change something.
+    /// Write access to one resource.
     Write(Resource),
 }
 
@@ -80,37 +80,37 @@ impl FromStr for Permission {
     }
 }
 
-/// What somebody is to a cluster.
+/// The role of an operator, user or API key.
 #[derive(
     Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Default, Serialize, Deserialize,
 )]
 #[serde(rename_all = "kebab-case")]
 pub enum Role {
-    /// Sees everything.
+    /// Has read-only access.
     Viewer,
-    /// Sees everything, for others to rely on.
+    /// Has read-only access, for audits.
     Auditor,
-    /// Handles threats.
+    /// Triages findings.
     Analyst,
-    /// Handles threats and approves what is done about them.
+    /// Triages findings and approves responses.
     Responder,
     /// Writes rules and playbooks.
     DetectionEngineer,
-    /// Brings models to the nodes.
+    /// Deploys model bundles.
     MlEngineer,
-    /// Runs the cluster, and sends logs.
+    /// Operates the cluster and ingests logs.
     PlatformOperator,
-    /// Empties regions and fails them over.
+    /// Drains regions and fails them over.
     ChaosOperator,
-    /// May do everything.
+    /// Has all permissions.
     #[default]
     Admin,
-    /// Sends logs and does nothing else, not even reading.
+    /// Ingests logs only, without read access.
     Shipper,
 }
 
 impl Role {
-    /// All, with the name and what each may change.
+    /// Every role with its name and the resources that it may modify.
     pub const ALL: [(Self, &'static str, &'static [Resource]); 10] = {
         use Resource::{
             Approvals, Bundles, Events, Flags, Keys, Members, People, Playbooks, Regions, Threats,
@@ -136,17 +136,17 @@ impl Role {
         ]
     };
 
-    /// Its name in certificates.
+    /// Returns the name used in certificates.
     pub fn name(self) -> &'static str {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or("", |(_, name, _)| name)
     }
 
-    /// What it may change.
+    /// Returns the resources that the role may modify.
     pub fn writes(self) -> &'static [Resource] {
         Self::ALL.iter().find(|(role, ..)| *role == self).map_or(&[], |(.., writes)| writes)
     }
 
-    /// Whether it may do that.
+    /// Returns whether the role grants `permission`.
     pub fn may(self, permission: Permission) -> bool {
         match permission {
             Permission::Read | Permission::Own => self != Self::Shipper,

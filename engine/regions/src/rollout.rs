@@ -1,9 +1,9 @@
-//! The rollout of a bundle of models in steps, and its automatic rollback when it does worse: the
-//! machine that runs on the leader.
+//! The leader's state machine for staged rollout and automatic rollback of model bundles.
 //!
-//! Nodes measure a bundle on trial beside what it would replace, on the same rows, and report their
-//! sums. It is rolled back if it clearly does worse in one region. With a flag ([`auto_flag`]) an
-//! operator lets the rollout continue automatically; without it each step forward needs a command.
+//! Nodes score the same rows with a candidate bundle and with the baseline that it would replace,
+//! and report their totals. A clear regression in any region rolls the candidate back. An operator
+//! can enable automatic promotion with a flag ([`auto_flag`]); otherwise each promotion needs a
+//! command.
 
 mod evidence;
 pub mod limits;
@@ -16,43 +16,43 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use threat::Text;
 
-/// What nodes reported last, by node.
+/// The latest reports of each node.
 pub type Reports = BTreeMap<u64, Vec<Report>>;
 
-/// What the names of these flags begin with.
+/// The name prefix of automatic promotion flags.
 const AUTO: &str = "bundle.auto.";
 
-/// What the evidence of a step begins with that no person asked for.
+/// The prefix of the evidence of an automatic step.
 const BY_ITSELF: &str = "{\"auto\":true";
 
-/// The flag that lets the rollout of a bundle continue automatically.
+/// Returns the name of the flag that enables automatic promotion of a bundle.
 pub fn auto_flag(version: u64) -> Text {
     Text::from(format!("{AUTO}{version}"))
 }
 
-/// Whether a flag of this name is one of those.
+/// Returns whether `name` is an automatic promotion flag.
 pub fn is_auto_flag(name: &str) -> bool {
     name.starts_with(AUTO)
 }
 
-/// What the names of the flags begin with that steer learning and tell what it did.
+/// The name prefix of the flags that control online learning and record its status.
 pub const LEARNING: &str = "learning.";
 
-/// The machine. A new leader begins with an empty one: watching begins anew then.
+/// The rollout state machine. A new leader starts with an empty one, which restarts the observation
+/// periods.
 #[derive(Clone, Debug)]
 pub struct Controller {
     settings: Settings,
-    /// When each stage of a bundle was seen first, by version and log index.
+    /// The time at which each stage was first observed, by version and log index.
     seen: BTreeMap<(u64, u64), Duration>,
 }
 
 impl Controller {
-    /// One that has seen nothing.
     pub const fn new(settings: Settings) -> Self {
         Self { settings, seen: BTreeMap::new() }
     }
 
-    /// What is to be proposed now. `now` never goes back.
+    /// Returns the commands to propose. `now` must be monotonic.
     pub fn step(&mut self, now: Duration, log: &ControlLog, reports: &Reports) -> Vec<Command> {
         let all = log.bundles().all();
         self.seen
@@ -65,7 +65,8 @@ impl Controller {
             commands.extend(worse.or_else(|| trial.forward()));
             commands.extend(trial.cleared());
         }
-        // One step forward at a time: what follows from it is seen before the next.
+        // Promote at most one bundle per step, so that the result is seen before the next
+        // promotion.
         let mut forward = false;
         commands.retain(|c| match c {
             Command::CanaryBundle { .. } | Command::ActivateBundle { .. } => {
@@ -77,7 +78,7 @@ impl Controller {
     }
 }
 
-/// A bundle with what is known of it now.
+/// A bundle under evaluation, with its current evidence.
 struct Trial<'a> {
     version: u64,
     bundle: &'a Bundle,
@@ -87,7 +88,7 @@ struct Trial<'a> {
 }
 
 impl Trial<'_> {
-    /// Its reports of this stage, by region, of nodes that are present.
+    /// Sums the current members' reports for this stage, by region.
     fn sums(&self) -> BTreeMap<Text, Sums> {
         let mut sums: BTreeMap<Text, Sums> = BTreeMap::new();
         for (id, node) in self.log.nodes().present() {
@@ -98,7 +99,7 @@ impl Trial<'_> {
         sums
     }
 
-    /// Takes it back where it does worse.
+    /// Returns a rollback command if the bundle regresses in any region.
     fn worse(&self, settings: &Settings) -> Option<Command> {
         let tried = match &self.bundle.stage {
             Stage::Shadow => None,
@@ -120,8 +121,8 @@ impl Trial<'_> {
         })
     }
 
-    /// From the very first bundle nodes go back to what each has learnt. That does not overrule a
-    /// person who has activated it.
+    /// Returns whether an automatic rollback is allowed. Rolling back the first bundle falls back
+    /// to locally trained models, which must not override an operator's activation.
     fn has_way_back(&self) -> bool {
         let by_itself = self.bundle.steps.last().is_some_and(|step| step.2.starts_with(BY_ITSELF));
         by_itself || self.log.bundles().former().is_some()
@@ -165,7 +166,8 @@ impl Trial<'_> {
         }
     }
 
-    /// The smallest region all of whose nodes are ready, once most nodes of the cluster are.
+    /// Returns the smallest region whose nodes are all ready, once a majority of all nodes is
+    /// ready.
     fn canary_region(&self) -> Option<Text> {
         let present = self.log.nodes().present();
         let ready = |id: &u64| self.bundle.ready.contains_key(id);
@@ -182,8 +184,8 @@ impl Trial<'_> {
         whole.min_by_key(|(_, (nodes, _))| *nodes).map(|(region, _)| region.clone())
     }
 
-    /// A flag whose bundle has come to the end of its way is taken away: a bundle that was taken
-    /// back and is put into shadow again does not go on by itself.
+    /// Clears the automatic promotion flag when the rollout ends, so that a rolled-back bundle is
+    /// not promoted automatically if it returns to shadow.
     fn cleared(&self) -> Option<Command> {
         let over = matches!(self.bundle.stage, Stage::Active | Stage::Former | Stage::RolledBack);
         let name = auto_flag(self.version);

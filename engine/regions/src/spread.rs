@@ -1,29 +1,28 @@
-//! Which workloads a cluster has, and in which region each is at home.
+//! Defines the cluster's workloads and assigns their home and failover regions.
 //!
-//! The rule: there are [`WORKLOADS`], each of the same number of shards after one another. A region
-//! with an admitted node is *open*. Each open region is home of as many as any other when it opens;
-//! after that nothing is evened out, so that what a person placed stays. The failover region of a
-//! workload is another open one, not the same for all of a region, so that what one region loses is
-//! spread over the others. What is at home where nothing is open any more keeps its home: failover
-//! has its owners elsewhere, and the region may come back.
+//! There are [`WORKLOADS`] workloads with equal, contiguous shard ranges. A region is *open* if it
+//! has an admitted node. A region receives an equal share of the workloads when it opens. Homes are
+//! not rebalanced afterwards, so manual placements persist. A workload's failover region is another
+//! open region, varied within each home region so that its load spreads out on failure. A workload
+//! keeps its home even if that region closes: failover places it elsewhere, and the region may
+//! return.
 
 use crate::control_log::{Command, ControlLog, Workload};
 use std::collections::BTreeMap;
 use threat::Text;
 
-/// Shards of a cluster. An entity's shard is its hash modulo this number, for the life of the
-/// cluster; so many that the nodes of the largest cluster have one each, and that a million
-/// entities give about 4,000 to each, whose state is a megabyte: quickly moved.
+/// Number of shards, fixed for the cluster's lifetime. An entity's shard is its hash modulo this
+/// number. It gives each node of the largest cluster one shard. With a million entities, a shard
+/// holds about 4,000, or one megabyte of state, which moves quickly.
 pub const SHARDS: u32 = 256;
 
-/// Workloads of a cluster: several for each node up to some twenty nodes, so that load moves in
-/// parts of a few percent; few enough that all leases of a node are renewed in one small message.
+/// Number of workloads. Up to about twenty nodes, each gets several, so load moves in steps of a
+/// few percent. All of a node's lease renewals still fit in one small message.
 pub const WORKLOADS: u32 = 64;
 
-/// Shards of each.
 const EACH: u32 = SHARDS / WORKLOADS;
 
-/// The commands after which the rule holds; none when it does.
+/// Returns the commands that establish the layout, or none if it already holds.
 pub fn commands(log: &ControlLog) -> Vec<Command> {
     let nodes = log.nodes();
     let is_open = |r: &&Text| nodes.present().values().any(|n| n.admitted && n.region == **r);
@@ -58,7 +57,8 @@ pub fn commands(log: &ControlLog) -> Vec<Command> {
     homes.iter().filter_map(command).collect()
 }
 
-/// Whether the rule holds, as it does most of the time; asked by the leader all the time.
+/// Returns whether the layout holds. This is the fast path: it usually does, and the leader checks
+/// it constantly.
 fn holds(log: &ControlLog, open: &[&Text]) -> bool {
     let all = log.workloads().all();
     let is_home = |region: &&Text| all.values().any(|workload| workload.home == **region);
@@ -67,7 +67,7 @@ fn holds(log: &ControlLog, open: &[&Text]) -> bool {
         && (open.len() < 2 || all.values().all(|workload| workload.failover != workload.home))
 }
 
-/// The shards of a workload without those that a person put into another one.
+/// Returns a workload's default shards, minus those that an operator assigned elsewhere.
 fn free(log: &ControlLog, number: u32) -> impl Iterator<Item = u32> + '_ {
     let shards = number * EACH..(number + 1) * EACH;
     shards.filter(|shard| log.workloads().of_shard(*shard).is_none())
@@ -77,7 +77,7 @@ fn count(homes: &BTreeMap<u32, &Text>, region: &Text) -> usize {
     homes.values().filter(|home| **home == region).count()
 }
 
-/// The open region that is home of the fewest.
+/// Returns the open region that is home to the fewest workloads.
 fn fewest<'a>(homes: &BTreeMap<u32, &Text>, open: &[&'a Text]) -> &'a Text {
     let mut least = open[0];
     for region in open {
@@ -88,7 +88,7 @@ fn fewest<'a>(homes: &BTreeMap<u32, &Text>, open: &[&'a Text]) -> &'a Text {
     least
 }
 
-/// A region that has opened gets its part, one by one from whoever has most.
+/// Gives a newly opened region its share, taking each workload from the region with the most.
 fn take_part<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: usize) {
     for _ in 0..homes.len() / open {
         let of = |number: &u32| count(homes, homes[number]);
@@ -97,20 +97,21 @@ fn take_part<'a>(homes: &mut BTreeMap<u32, &'a Text>, region: &'a Text, open: us
     }
 }
 
-/// Another open region; the same when there is no other.
+/// Picks another open region, or `home` if there is none.
 fn failover<'a>(number: u32, home: &'a Text, open: &[&'a Text]) -> &'a Text {
     let others: Vec<&Text> = open.iter().copied().filter(|r| *r != home).collect();
-    // By its place within the home's workloads it would change with each of them.
+    // Use the workload number: its rank within the home region would shift whenever another
+    // workload moves.
     let at = (number / open.len() as u32) as usize % others.len().max(1);
     others.get(at).copied().unwrap_or(home)
 }
 
-/// Changes the regions where the home is another now, or the failover region is the home although
-/// there are others.
+/// Returns a command if the home has changed, or if the failover region equals the home although
+/// other regions are open.
 fn rehome(number: u32, known: &Workload, home: &Text, open: &[&Text]) -> Option<Command> {
     let moved = known.home != *home;
     let alone = known.failover == *home && open.len() > 1;
-    // Where it was at home its state is.
+    // The old home has the state, so it makes the best failover region.
     let stays = moved && open.contains(&&known.home);
     let failover = match (moved || alone, stays) {
         (false, _) => return None,
@@ -163,7 +164,7 @@ mod tests {
         assert!((0..SHARDS).all(|s| bench.log.workloads().of_shard(s).is_some()));
         assert_eq!(bench.log.workloads().of_shard(SHARDS), None);
         assert_eq!(homes(&bench), [("a", 22), ("b", 21), ("c", 21)].into());
-        // What one region loses goes to both others, in about equal parts.
+        // One region's workloads fail over to both others in roughly equal parts.
         let of_a = bench.log.workloads().all().values().filter(|w| w.home == "a");
         let to_b = of_a.clone().filter(|w| w.failover == "b").count();
         assert!((8..=14).contains(&to_b), "{to_b} of 22");
@@ -176,13 +177,13 @@ mod tests {
         apply(&mut bench);
         assert_eq!(homes(&bench), [("a", 64)].into());
         join(&mut bench, 2, "b");
-        // 32 change their home, and the others get a failover region.
+        // 32 workloads change their home, and the rest get a failover region.
         assert_eq!(apply(&mut bench), 64);
         join(&mut bench, 3, "c");
         assert_eq!(apply(&mut bench), 21);
         assert_eq!(homes(&bench), [("a", 22), ("b", 21), ("c", 21)].into());
         assert!(bench.log.workloads().all().values().all(|w| w.failover != w.home));
-        // Another node in a region that is open changes nothing.
+        // Adding a node to an open region changes nothing.
         join(&mut bench, 4, "c");
         assert_eq!(apply(&mut bench), 0);
     }

@@ -1,11 +1,11 @@
-//! A control log and threats for tests.
+//! Test fixtures for the control log and the findings.
 
 use crate::control_log::{Client, Command, ControlLog, Reply, Request};
 use crate::threats::{Count, Record, ThreatState};
 use threat::entity::Entity;
 use threat::{Host, Severity, Threat, ThreatClass, ThreatId, Timestamp};
 
-/// A log with one client that numbers its requests.
+/// A control log with a single client.
 #[derive(Clone, Debug, Default)]
 pub struct Bench {
     pub log: ControlLog,
@@ -13,7 +13,7 @@ pub struct Bench {
 }
 
 impl Bench {
-    /// Nodes by number and region, all admitted.
+    /// Creates a log with these `(id, region)` nodes, all admitted.
     pub fn of(nodes: &[(u64, &str)]) -> Self {
         let mut bench = Self::default();
         for (node, region) in nodes {
@@ -26,27 +26,27 @@ impl Bench {
         bench
     }
 
-    /// Applies a command.
+    /// Applies a command, which may be rejected.
     pub fn ask(&mut self, command: Command) -> Reply {
         self.sequence += 1;
         let request = Request { client: Client::default(), sequence: self.sequence, command };
         self.log.apply(self.sequence, &request)
     }
 
-    /// Applies a command, which is not refused.
+    /// Applies a command and asserts that it is accepted.
     pub fn run(&mut self, command: Command) -> Reply {
         let reply = self.ask(command.clone());
         assert_eq!(reply.refusal(), None, "{command:?}");
         reply
     }
 
-    /// Makes a workload of one shard.
+    /// Defines a workload with one shard.
     pub fn define(&mut self, workload: u32, home: &str, failover: &str) {
         let (home, failover) = (home.into(), failover.into());
         self.run(Command::DefineWorkload { workload, shards: [workload].into(), home, failover });
     }
 
-    /// Gives a workload to somebody, and gives the epoch.
+    /// Assigns a workload and returns the new epoch.
     pub fn assign(&mut self, workload: u32, owner: Option<u64>) -> u64 {
         let expected_epoch = self.log.workloads().all()[&workload].epoch;
         self.run(Command::AssignWorkload { workload, owner, expected_epoch });
@@ -54,7 +54,7 @@ impl Bench {
     }
 }
 
-/// A threat of the `n`th host, counted in one source up to an offset.
+/// Returns a finding for host `n`, counted in `source` up to `offset`.
 pub fn record(n: u32, source: u64, offset: u64) -> Record {
     let entity = Entity::Host(Host::parse(&format!("10.{}.{}.{}", n >> 16, n >> 8 & 255, n & 255)));
     let class = ThreatClass::Scan;
@@ -77,7 +77,7 @@ pub fn record(n: u32, source: u64, offset: u64) -> Record {
     Record::of(&threat, Count { source, segment: 0, offset, verdicts: offset })
 }
 
-/// What a node knows that has these.
+/// Returns a replica that holds these records.
 pub fn state(records: impl IntoIterator<Item = Record>) -> ThreatState {
     let mut state = ThreatState::new([1; 32]);
     for record in records {

@@ -1,9 +1,9 @@
-//! The replicated threat state: a map of small independent records, each a join-semilattice.
+//! The replicated findings: a map of small, independent records, each a join-semilattice.
 //!
-//! Nodes exchange whole records and merge them by a join: messages may be lost, repeated and
-//! reordered, and regions may be cut off for days, without harm (state-based CRDTs: Shapiro,
-//! Preguiça, Baquero, Zawirski, "Conflict-free replicated data types", 2011). Nothing in here is an
-//! operation that must arrive once and in order.
+//! This is a state-based CRDT (Shapiro, Preguiça, Baquero, Zawirski: "Conflict-free replicated data
+//! types", 2011). Nodes exchange whole records and merge them, so messages may be lost, duplicated
+//! or reordered, and regions may be partitioned for days. Nothing depends on exactly-once or
+//! in-order delivery.
 
 pub mod collection;
 mod handling;
@@ -24,14 +24,13 @@ use threat::mutants::{Mutant, is_live};
 use threat::quota::{Holder, Quota};
 use threat::{ThreatId, Timestamp};
 
-/// How much a state may hold.
+/// The capacity of a replica.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
-    /// Records.
     pub records: usize,
-    /// Bytes of all records, encoded.
+    /// Total encoded size of all records.
     pub bytes: usize,
-    /// Removed threats of which it is known that they were closed.
+    /// Number of tombstones for collected findings.
     pub tombstones: usize,
 }
 
@@ -41,66 +40,66 @@ impl Default for Limits {
     }
 }
 
-/// The threats that a node knows of, its own and those of others.
+/// One node's replica of the findings of the whole cluster.
 #[derive(Clone, Debug)]
 pub struct ThreatState {
     key: Key,
     limits: Limits,
-    /// Boxed: nodes of a map are half empty after a start, which reads records in their order, and
-    /// a million of them took 140 MB more.
+    /// Boxed because startup inserts records in order, which leaves B-tree nodes half empty.
+    /// Unboxed, a million records took 140 MB more.
     records: BTreeMap<ThreatId, Box<Kept>>,
     digests: Digests,
     bytes: usize,
     turned_away: u64,
     quota: Quota,
     merged: u64,
-    /// Changed here and not yet told to others.
+    /// Local changes that have not been pushed to peers.
     changed: BTreeSet<ThreatId>,
-    /// Changed, wherever, and not yet stored.
+    /// Local and remote changes that have not been persisted.
     unstored: BTreeSet<ThreatId>,
     collection: Collection,
 }
 
-/// A record with its hash, so that a change need not encode what was there before.
+/// A record with its cached hash, so that an update need not re-encode the old value.
 #[derive(Clone, Debug)]
 struct Kept {
     record: Record,
     hash: u64,
-    /// Bytes of the record, encoded.
+    /// The encoded size.
     bytes: u32,
-    /// The number of the change that made it so.
+    /// The local sequence number of the last change.
     sequence: u64,
 }
 
 impl Kept {
-    /// Returns who is charged for this record, and how many records of the usual size it is worth.
+    /// Returns the quota holder of this record, and its size in typical records.
     fn charge(&self) -> (Holder, usize) {
         (self.record.holder(), (self.bytes as usize).div_ceil(limits::BYTES / limits::RECORDS))
     }
 }
 
-/// What became of a record that was taken.
+/// The outcome of merging a record.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Taken {
-    /// It was not known.
+    /// The finding was unknown.
     New,
-    /// It added something to a known one.
+    /// The record changed an existing finding.
     Grown,
-    /// All of it was known.
+    /// The record added nothing.
     Known,
-    /// It was not taken, since the state is full; see [`ThreatState::turned_away`].
+    /// The record was dropped because the replica is full; see [`FindingReplica::dropped`].
     NoRoom,
-    /// It was not taken, since it is closed and gone for good; see [`collection`].
+    /// The record was dropped because it is closed and below the floor; see [`gc`].
     Below,
 }
 
 impl ThreatState {
-    /// An empty state of a cluster whose digests are computed under `key`.
+    /// Creates an empty replica whose digests use `key`.
     pub fn new(key: Key) -> Self {
         Self::with_limits(key, Limits::default())
     }
 
-    /// An empty state that holds no more than `limits` say.
+    /// Creates an empty replica with custom limits.
     pub fn with_limits(key: Key, limits: Limits) -> Self {
         let (changed, unstored) = (BTreeSet::new(), BTreeSet::new());
         let (records, digests) = (BTreeMap::new(), Digests::default());
@@ -121,14 +120,13 @@ impl ThreatState {
         }
     }
 
-    /// Joins a record that was made here with what is known of its threat; it will be sent to
-    /// others. A new record whose class or sender has used its share of a crowded state joins the
-    /// overflow finding of its class and hour instead. Records of other nodes have passed that
-    /// check there, and checking them again would keep the states from converging.
+    /// Merges a locally created record and queues it for the peers. In a crowded replica, a new
+    /// record whose class or sender has exhausted its quota merges into the overflow finding of its
+    /// class and hour instead. Records from peers passed that check at their origin, and repeating
+    /// it would prevent convergence.
     ///
     /// # Errors
-    /// [`Error`] when the record is not one that an honest node makes, or belongs to another threat
-    /// than its id says; nothing changes then.
+    /// Returns an [`Error`] and changes nothing if the record is invalid or does not match its id.
     pub fn take(&mut self, mut record: Record) -> Result<Taken, Error> {
         let known = self.get(record.id);
         record.check(known)?;
@@ -146,11 +144,12 @@ impl ThreatState {
         Ok(taken)
     }
 
-    /// Joins a record that another node sent, at wall time `now`. Its author sends it to the
-    /// others.
+    /// Merges a record from a peer at wall time `now`. The record is not forwarded, because its
+    /// author pushes it to all peers.
     ///
     /// # Errors
-    /// [`Error`], and that its stamps are too far ahead; nothing changes then.
+    /// Returns an [`Error`] and changes nothing if the record is invalid or its stamps are too far
+    /// in the future.
     pub fn receive<'a>(
         &mut self,
         record: impl Into<Cow<'a, Record>>,
@@ -158,7 +157,7 @@ impl ThreatState {
         now: Timestamp,
     ) -> Result<Taken, Error> {
         let record = record.into();
-        // Before the clock, which a forged record must not move.
+        // Validate first: a forged record must not advance the clock.
         record.check(self.get(record.id))?;
         if let Some(last) = record.handling().and_then(Handling::last) {
             clock.observe(now, last)?;
@@ -171,20 +170,20 @@ impl ThreatState {
         Ok(taken)
     }
 
-    /// Joins a record that was stored after the change of this number. It is neither sent nor
-    /// stored again.
+    /// Merges a record loaded from disk with its sequence number, without queuing it to be sent or
+    /// persisted.
     ///
     /// # Errors
-    /// As [`Self::take`].
+    /// See [`Self::merge_local`].
     pub fn restore(&mut self, record: Record, sequence: u64) -> Result<Taken, Error> {
         record.check(self.get(record.id))?;
         self.join(record.into(), Some(sequence))
     }
 
-    /// Applies an analyst's changes to a threat, under a fresh stamp of this node's clock.
+    /// Applies a triage update to a finding. `stamp` must be fresh from this node's clock.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::Invalid`]; nothing changes then.
+    /// Returns [`Error::Unknown`] or [`Error::Invalid`] and changes nothing.
     pub fn handle(&mut self, id: ThreatId, said: &Said, stamp: Stamp) -> Result<Taken, Error> {
         let mut record = self.get(id).ok_or(Error::Unknown { id })?.clone();
         let mut handling = Handling::default();
@@ -193,7 +192,7 @@ impl ThreatState {
         self.take(record)
     }
 
-    /// Joins a record that was checked.
+    /// Merges a validated record.
     fn join(&mut self, record: Cow<'_, Record>, sequence: Option<u64>) -> Result<Taken, Error> {
         if self.floor().is_some_and(|floor| is_below(&record, floor)) {
             self.collection.counts.below += 1;
@@ -216,7 +215,7 @@ impl ThreatState {
                 self.unearthed(id, closed);
                 (Taken::New, 0, hash)
             }
-            // Most records are told by several nodes.
+            // Fast path: most records arrive from several nodes.
             Some(kept) if kept.record == *record && !is_live(Mutant::CountsAreAdded) => {
                 return Ok(Taken::Known);
             }
@@ -254,78 +253,71 @@ impl ThreatState {
         self.records.insert(kept.record.id, Box::new(kept));
     }
 
-    /// Returns how often a record joined an overflow finding; see [`Self::take`].
+    /// Returns the number of records merged into overflow findings; see [`Self::merge_local`].
     pub const fn merged(&self) -> u64 {
         self.merged
     }
 
-    /// Records, or growth of known ones, for which there was no room. What was turned away once may
-    /// come again and is counted again.
+    /// Returns the number of records and updates dropped for lack of room. A record that arrives
+    /// again is counted again.
     pub const fn turned_away(&self) -> u64 {
         self.turned_away
     }
 
-    /// Whether there is no room for another record of the usual size.
+    /// Returns whether there is no room for another record of average size.
     pub fn is_full(&self) -> bool {
         let usual = self.bytes.checked_div(self.records.len()).unwrap_or_default();
         self.records.len() >= self.limits.records || self.bytes + usual > self.limits.bytes
     }
 
-    /// Bytes of all records, encoded.
     pub const fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// A threat's record, and its bytes when encoded.
+    /// Returns a record and its encoded size.
     pub(crate) fn sized(&self, id: ThreatId) -> Option<(&Record, usize)> {
         self.records.get(&id).map(|kept| (&kept.record, kept.bytes as usize))
     }
 
-    /// Records by id, from one to another, both included.
+    /// Returns the records with ids in `from..=to`.
     pub fn range(&self, from: ThreatId, to: ThreatId) -> impl Iterator<Item = &Record> {
-        // A range that ends before it begins is a panic of the map.
+        // `BTreeMap::range` panics on a reversed range.
         let range = (from <= to).then(|| self.records.range(from..=to));
         range.into_iter().flatten().map(|(_, kept)| &kept.record)
     }
 
-    /// What is known of a threat.
     pub fn get(&self, id: ThreatId) -> Option<&Record> {
         self.records.get(&id).map(|kept| &kept.record)
     }
 
-    /// All records, by id.
+    /// Iterates over the records in id order.
     pub fn iter(&self) -> impl Iterator<Item = &Record> {
         self.records.values().map(|kept| &kept.record)
     }
 
-    /// How many threats are known.
     pub fn len(&self) -> usize {
         self.records.len()
     }
 
-    /// Whether none is.
     pub fn is_empty(&self) -> bool {
         self.records.is_empty()
     }
 
-    /// The digests of what is known.
     pub const fn digests(&self) -> &Digests {
         &self.digests
     }
 
-    /// The hash of a threat's record.
     pub fn hash(&self, id: ThreatId) -> Option<u64> {
         self.records.get(&id).map(|kept| kept.hash)
     }
 
-    /// Ids and hashes of the records of a bucket, by id.
+    /// Returns the ids and hashes of a bucket's records, in id order.
     pub fn bucket(&self, place: Place) -> impl Iterator<Item = (ThreatId, u64)> {
         self.records.range(place.first()..=place.last()).map(|(&id, kept)| (id, kept.hash))
     }
 
-    /// At most `most` records that changed here since they were last given out, and none that would
-    /// make them more than `bytes` beyond the first, to be told to others. What is lost on the way
-    /// is found by comparing digests.
+    /// Dequeues locally changed records to push to peers: at most `max_records`, and at most
+    /// `bytes` unless the first alone is larger. Anti-entropy repairs lost pushes.
     pub fn take_changed(&mut self, most: usize, bytes: usize) -> Vec<Record> {
         let (mut told, mut size) = (Vec::new(), 0);
         while told.len() < most
@@ -343,8 +335,7 @@ impl ThreatState {
         told
     }
 
-    /// Hands all records that changed since the last call to whoever stores them, with the number
-    /// of their last change.
+    /// Dequeues all unpersisted records, passing each to `store` with its sequence number.
     pub fn take_unstored(&mut self, mut store: impl FnMut(&Record, u64)) {
         for id in std::mem::take(&mut self.unstored) {
             if let Some(kept) = self.records.get(&id) {
@@ -353,18 +344,18 @@ impl ThreatState {
         }
     }
 
-    /// Records that wait to be stored.
+    /// Returns the number of records waiting to be persisted.
     pub fn unstored(&self) -> usize {
         self.unstored.len()
     }
 
-    /// Records that wait to be sent.
+    /// Returns the number of records waiting to be pushed.
     pub fn changed(&self) -> usize {
         self.changed.len()
     }
 }
 
-/// A record's hash, and its bytes, which are few: texts are limited.
+/// Returns a record's hash and encoded size. The size fits in `u32` because texts are limited.
 fn hash(key: &Key, record: &Record) -> Result<(u64, u32), Error> {
     let bytes = record.encode()?;
     Ok((digest::of_bytes(key, &bytes), bytes.len() as u32))

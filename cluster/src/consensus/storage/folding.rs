@@ -1,4 +1,4 @@
-//! Moves the journal into the database, one area at a time, concurrently with appends.
+//! Flushes the journal into the database, one area at a time and concurrently with appends.
 
 use super::log_disk::{LogDisk, Write};
 use super::log_store::Memory;
@@ -7,7 +7,7 @@ use std::sync::{Arc, Mutex, PoisonError, mpsc};
 use std::thread;
 use store::{Error, Result};
 
-/// What an area held, and the generation up to which the database has everything with it.
+/// The writes of one journal area, and the generation at which replay starts once they are flushed.
 pub(super) struct Area {
     writes: Vec<Write>,
     next: u64,
@@ -31,11 +31,11 @@ impl Fold {
     }
 }
 
-/// Folds one area at a time.
+/// The executor of flushes, which runs one at a time.
 pub(super) enum Folding {
-    /// On a thread; whether it has one now.
+    /// A background thread. `busy` is set while a flush is outstanding.
     Thread { areas: mpsc::Sender<Area>, done: mpsc::Receiver<Result<()>>, busy: bool },
-    /// At once, in simulations.
+    /// Synchronous flushing, for simulations.
     Inline(Fold),
 }
 
@@ -49,14 +49,14 @@ impl Folding {
         let (tell, done) = mpsc::channel();
         thread::spawn(move || {
             for area in waiting {
-                // Who appends may be gone: the journal has it still.
+                // The writer may be gone. The journal still has the data.
                 let _ = tell.send(fold.fold(&area));
             }
         });
         Self::Thread { areas, done, busy: false }
     }
 
-    /// Waits until the last area is folded.
+    /// Waits for the outstanding flush, if any.
     pub fn wait(&mut self) -> Result<()> {
         match self {
             Self::Thread { done, busy, .. } if *busy => {
@@ -67,7 +67,7 @@ impl Folding {
         }
     }
 
-    /// Folds an area; the last one is folded.
+    /// Starts flushing an area. The previous flush must have finished.
     pub fn start(&mut self, writes: Vec<Write>, next: u64) -> Result<()> {
         let area = Area { writes, next };
         match self {
@@ -80,7 +80,7 @@ impl Folding {
     }
 }
 
-/// The thread has panicked.
+/// Returns the error for a panicked flusher thread.
 fn gone() -> Error {
     Error::Corrupt { what: "what moves the journal into the log has ended".into() }
 }

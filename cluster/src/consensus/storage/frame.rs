@@ -1,5 +1,5 @@
-//! Changes of the log as a frame of the journal: what they are, by the codec, and the records of
-//! the entries behind that as they are.
+//! The journal frame format: a length, the encoded headers of the writes, and the raw entry
+//! records.
 
 use super::log_disk::{VERSION, Write};
 use crate::consensus::types::{LogId, Vote};
@@ -7,13 +7,13 @@ use serde::{Deserialize, Serialize};
 use store::{Error, Result};
 use threat::codec;
 
-/// Bytes before the head: its length.
+/// Size of the length prefix of the headers.
 const LENGTH: usize = 4;
 
-/// A change without the records of its entries.
+/// A write without its entry records.
 #[derive(Serialize, Deserialize)]
 enum Head {
-    /// Entries by their place, with the lengths of their records.
+    /// The id and record length of each entry.
     Append(Vec<(LogId, u32)>),
     Vote(Vote),
     Committed(Option<LogId>),
@@ -21,10 +21,10 @@ enum Head {
     Purge(LogId),
 }
 
-/// The frame of some changes.
+/// Encodes writes as one frame.
 pub(super) fn pack(writes: &[Write]) -> Result<Vec<u8>> {
     let head = |write: &Write| match write {
-        // A record is bounded by the codec, far below this.
+        // The codec limits records to far less than `u32::MAX`.
         Write::Append(new) => {
             Head::Append(new.iter().map(|(id, sealed)| (*id, sealed.len() as u32)).collect())
         }
@@ -46,7 +46,7 @@ pub(super) fn pack(writes: &[Write]) -> Result<Vec<u8>> {
     Ok(frame)
 }
 
-/// The changes of a frame.
+/// Decodes the writes of a frame.
 pub(super) fn unpack(frame: &[u8]) -> Result<Vec<Write>> {
     let corrupt = || Error::Corrupt { what: "a frame of the journal of consensus".into() };
     let (length, rest) = frame.split_first_chunk::<LENGTH>().ok_or_else(corrupt)?;

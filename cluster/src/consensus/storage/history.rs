@@ -1,5 +1,4 @@
-//! The log of a node that has ended, read from its files: for those who check afterwards what was
-//! agreed on.
+//! Reads the Raft log of a stopped node, for checking afterwards which entries were committed.
 
 use super::{Fatal, log_disk, state_disk};
 use crate::consensus::storage::log_store::LogStore;
@@ -11,23 +10,21 @@ use std::path::Path;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
-/// What a node's files say of the log.
+/// The Raft log as recorded in a node's files.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct History {
-    /// The last index that its stored state has: everything up to there was agreed on.
+    /// The applied index of the last checkpoint. All entries up to it are committed.
     pub applied: u64,
-    /// The entries that are kept, in order.
+    /// The retained entries, in order.
     pub entries: Vec<Logged>,
 }
 
-/// An entry of the log.
+/// One entry of the Raft log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Logged {
-    /// Its index.
     pub index: u64,
-    /// The term in which it was made.
     pub term: u64,
-    /// Its commands; none of an entry that begins a term or changes the members.
+    /// Empty for blank and membership entries.
     pub requests: Vec<Request>,
 }
 
@@ -42,10 +39,10 @@ impl From<Entry> for Logged {
 }
 
 impl History {
-    /// Reads the files in the folder of a node that does not run.
+    /// Reads the files in the data directory of a stopped node.
     ///
     /// # Errors
-    /// As [`Storage::open`](super::Storage::open).
+    /// See [`ConsensusStorage::open`](super::ConsensusStorage::open).
     pub async fn read(folder: &Path) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&folder.join("raft.redb"), alive.clone())?;

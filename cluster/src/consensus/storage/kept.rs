@@ -1,4 +1,5 @@
-//! What a power cut leaves of consensus, for checks that nothing is promised before it is durable.
+//! Inspects the Raft state that would survive a power loss, to check that promises are durable
+//! before they are sent.
 
 use super::log_disk::LogDisk;
 use super::log_store::LogStore;
@@ -10,7 +11,7 @@ use redb::StorageBackend;
 use store::journal::Journal;
 use tokio::sync::mpsc;
 
-/// What files would give back after a power cut: for whom the last vote is, and the last index.
+/// The vote and the last log index that recovery would find.
 #[derive(Clone, Copy, Debug)]
 pub struct Kept {
     vote: Option<Vote>,
@@ -18,10 +19,10 @@ pub struct Kept {
 }
 
 impl Kept {
-    /// Looks into files, which are opened as at a start, so give copies.
+    /// Runs recovery on the log and journal. Recovery modifies them, so pass copies.
     ///
     /// # Errors
-    /// As [`store::database::Database::with_backend`].
+    /// See [`store::database::Database::with_backend`].
     pub fn of([log, journal]: [impl StorageBackend; 2]) -> store::Result<Self> {
         let (alive, _closed) = mpsc::channel(1);
         let log = LogDisk::with_backend(log, alive)?;
@@ -32,12 +33,12 @@ impl Kept {
         Ok(Self { vote, last })
     }
 
-    /// Whether a promise can be kept with them.
+    /// Returns whether the recovered state honors `promise`.
     #[must_use]
     pub fn keeps(&self, promise: Promise) -> bool {
         let term = self.vote.map_or(0, |vote| vote.leader_id.term);
         match promise {
-            // Under a later leader the log may have been cut back since.
+            // A later leader may have truncated the log since.
             Promise::Log { term: of, index } => term > of || self.last >= Some(index),
             Promise::Vote { term: of, candidate } => {
                 let votes = |v: Vote| (term, v.leader_id.node_id) == (of, candidate);

@@ -1,5 +1,5 @@
-//! `raft.redb`: the log, the vote, how far the log is committed, how far it is purged; all of it up
-//! to where the journal goes on.
+//! `raft.redb`: the log, the vote, and the committed and purged positions, up to the point where
+//! the journal takes over.
 
 use super::Alive;
 use crate::consensus::limits::CACHE_BYTES;
@@ -14,14 +14,14 @@ const ENTRIES: TableDefinition<u64, &[u8]> = TableDefinition::new("entries");
 const MARKS: TableDefinition<&str, &[u8]> = TableDefinition::new("marks");
 const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
 
-/// The version of the records of either table.
+/// The record version of both tables.
 pub(super) const VERSION: u8 = 1;
 
 const VOTE: &str = "vote";
 const COMMITTED: &str = "committed";
 const PURGED: &str = "purged";
 const OWNER: &str = "owner";
-/// The generation of the journal from which on what it holds is not here.
+/// The key of the first journal generation that has not been flushed here.
 const JOURNAL: &str = "journal";
 
 fn create(txn: &WriteTransaction) -> Result<()> {
@@ -30,22 +30,21 @@ fn create(txn: &WriteTransaction) -> Result<()> {
     Ok(())
 }
 
-/// One change of the log.
+/// One change to the log.
 #[derive(Debug, PartialEq)]
 pub(super) enum Write {
-    /// Entries at their index, sealed.
+    /// Entries as sealed records.
     Append(Vec<(LogId, Vec<u8>)>),
-    /// The vote.
     Vote(Vote),
-    /// How far it is committed. Needs no sync of its own: it only saves work at a restart.
+    /// The commit position. It needs no fsync of its own, because it only saves work at startup.
     Committed(Option<LogId>),
-    /// Removes this index and all after it.
+    /// Removes the entries from this index onward.
     Truncate(u64),
-    /// Removes this entry and all before it.
+    /// Removes the entries up to and including this one.
     Purge(LogId),
 }
 
-/// What is found at a start.
+/// The log's metadata as read at startup.
 #[derive(Debug, Default)]
 pub(super) struct Found {
     pub owner: Option<NodeId>,
@@ -55,14 +54,14 @@ pub(super) struct Found {
     pub last: Option<LogId>,
 }
 
-/// The file.
+/// The log database.
 pub(super) struct LogDisk {
     db: Database,
-    // After the file: dropped when that is closed.
+    // Declared after `db`, so that it is dropped after the file closes.
     _alive: Alive,
 }
 
-/// The record of an entry.
+/// Seals an entry as a record.
 pub(super) fn seal(entry: &Entry) -> Result<Vec<u8>> {
     record::seal(VERSION, &entry.log_id.index.to_be_bytes(), entry)
 }
@@ -76,7 +75,7 @@ impl LogDisk {
         Ok(Self { db: Database::with_backend(backend, &SCHEMA)?, _alive: alive })
     }
 
-    /// Whose file this is; `id` makes it its own if it is nobody's.
+    /// Returns the node that owns this file, claiming it for `id` if it has no owner.
     pub fn owner(&self, id: NodeId) -> Result<NodeId> {
         self.db.write(true, |txn| {
             let mut marks = txn.open_table(MARKS)?;
@@ -88,13 +87,13 @@ impl LogDisk {
         })
     }
 
-    /// The generation from which on the journal goes on; none before there was a journal.
+    /// Returns the first unflushed journal generation, or `None` if no journal was ever used.
     pub fn journal(&self) -> Result<Option<u64>> {
         get(&self.db.read()?.open_table(MARKS)?, JOURNAL)
     }
 
-    /// Makes the changes in their order, all or none, and returns when they are on the disk. The
-    /// journal goes on with generation `next`.
+    /// Applies the writes atomically and durably, and records that replay starts at generation
+    /// `next`.
     pub fn fold(&self, writes: &[Write], next: u64) -> Result<()> {
         self.db.write(true, |txn| {
             let mut entries = txn.open_table(ENTRIES)?;
@@ -120,7 +119,7 @@ impl LogDisk {
         })
     }
 
-    /// The entries from `from` up to before `to` that are there, up to `bytes` beyond the first.
+    /// Reads the existing entries in `from..to`, up to `bytes` but at least one.
     pub fn entries(&self, from: u64, to: u64, bytes: usize) -> Result<Vec<Entry>> {
         let txn = self.db.read()?;
         let table = txn.open_table(ENTRIES)?;
@@ -137,7 +136,6 @@ impl LogDisk {
         Ok(found)
     }
 
-    /// What is found at a start.
     pub fn find(&self) -> Result<Found> {
         let txn = self.db.read()?;
         let marks = txn.open_table(MARKS)?;
@@ -151,8 +149,8 @@ impl LogDisk {
             }
             None => purged,
         };
-        // One that the log does not reach would make openraft look for entries that are not there;
-        // it is never needed.
+        // A commit position beyond the log would make openraft look for missing entries. Dropping
+        // it is safe.
         let committed = get::<Option<LogId>>(&marks, COMMITTED)?.flatten();
         let committed = committed.filter(|c| last.is_some_and(|l| c.index <= l.index));
         let (owner, vote) = (get(&marks, OWNER)?, get(&marks, VOTE)?);

@@ -1,5 +1,5 @@
-//! The log as openraft sees it: entries can be read as soon as they are handed over, and count when
-//! they are on the disk.
+//! The openraft log storage. Entries are readable as soon as they are appended, and count toward a
+//! commit once they are durable.
 
 use super::frame;
 use super::log_disk::{LogDisk, Write, seal};
@@ -22,13 +22,12 @@ use tokio::sync::watch;
 struct Cached {
     entry: Entry,
     bytes: usize,
-    /// Whether the database has it; until then it is read from here.
+    /// Whether the entry is in the database. Until then it must stay cached.
     folded: bool,
 }
 
-/// What is known of the log without reading it. The cached entries are its end, without a gap.
+/// The log's in-memory state. The cache holds a contiguous suffix of the log.
 pub(super) struct Memory {
-    /// Whose log it is, once somebody's.
     owner: Option<NodeId>,
     vote: Option<Vote>,
     committed: Option<LogId>,
@@ -40,9 +39,10 @@ pub(super) struct Memory {
 }
 
 impl Memory {
-    /// Whether these are a leader's own commands. It may count them as its own before they are
-    /// stored, since what follows waits for [`Stored`]; a change of members is not followed up by
-    /// applying it alone, and what a follower says to have must be on its disk.
+    /// Returns whether these are all commands of this node as leader. It may report them as flushed
+    /// early, because applying them waits for [`DurableLogId`]. Membership changes take effect
+    /// without being applied, and a follower's acknowledgments must be durable, so neither
+    /// qualifies.
     fn are_own_commands(&self, entries: &[Entry]) -> bool {
         self.vote.is_some_and(|vote| {
             let own = |e: &Entry| {
@@ -54,12 +54,13 @@ impl Memory {
         })
     }
 
-    /// The disk has failed.
+    /// Marks the disk as failed.
     pub fn fail(&self) {
         self.stored.fail();
     }
 
-    /// Whether it has: what comes after what failed must not be there without that.
+    /// Returns whether the disk has failed. No later write may then succeed, or the log would have
+    /// a gap.
     pub fn failed(&self) -> bool {
         self.stored.failed()
     }
@@ -76,13 +77,14 @@ impl Memory {
         }
     }
 
-    /// The log is on the disk up to this entry, if it is still the one of its index.
+    /// Advances the durable position to `last`, unless that entry has since been replaced.
     pub fn stored(&mut self, last: Option<LogId>) {
         let there = |id: &LogId| self.cache.get(&id.index).is_some_and(|c| c.entry.log_id == *id);
         self.stored.grow(last.filter(there));
     }
 
-    /// These are in the database now, if they are still the ones of their index.
+    /// Marks entries as present in the database, unless they have since been replaced, and trims
+    /// the cache.
     pub fn folded(&mut self, ids: &[LogId]) {
         for id in ids {
             if let Some(cached) = self.cache.get_mut(&id.index) {
@@ -111,8 +113,8 @@ impl Memory {
         self.last = self.last.filter(|l| l.index > upto.index).or(Some(upto));
     }
 
-    /// Up to `bytes` of entries from the cache, beyond the first if it `is_first`; none if the
-    /// first is there no more.
+    /// Returns up to `bytes` of cached entries, and at least one if `is_first`. Returns `None` if
+    /// `from` has been evicted.
     fn cached(&self, (from, to): (u64, u64), bytes: usize, is_first: bool) -> Option<Vec<Entry>> {
         let (mut found, mut size) = (Vec::new(), 0usize);
         self.cache.get(&from)?;
@@ -126,7 +128,7 @@ impl Memory {
         Some(found)
     }
 
-    /// What of `from..to` there is, and where the cache begins.
+    /// Clamps `from..to` to the existing entries, and also returns the first cached index.
     fn bounds(&self, from: u64, to: u64) -> (u64, u64, u64) {
         let from = from.max(self.purged.map_or(0, |p| p.index + 1));
         let end = self.last.map_or(0, |l| l.index + 1);
@@ -135,21 +137,21 @@ impl Memory {
     }
 }
 
-/// A leader that starts again is none until it is elected anew: entries that it had sent may have
-/// been lost before they were stored, and others must not take their place under the same vote.
+/// Demotes a restarted leader until it is re-elected. It may have sent entries that never became
+/// durable, and must not replace them under the same vote.
 fn as_a_follower(vote: Vote, owner: Option<NodeId>) -> Vote {
     let own = owner == Some(vote.leader_id.node_id);
     if own { Vote::new(vote.leader_id.term, vote.leader_id.node_id) } else { vote }
 }
 
-/// Reads and writes the log. Clones share it.
+/// A shared handle to the Raft log.
 #[derive(Clone)]
 pub(in crate::consensus) struct LogStore {
     memory: Arc<Mutex<Memory>>,
     disk: Arc<LogDisk>,
     writer: Arc<Writer>,
-    /// How many entries the durable applied state has; nothing beyond is purged. None in openraft's
-    /// suite, which purges without having applied.
+    /// The number of durably applied entries, which limits purging. `None` in openraft's test
+    /// suite, which purges unapplied entries.
     applied: Option<watch::Receiver<Durable>>,
     fatal: Fatal,
 }
@@ -161,7 +163,7 @@ impl LogStore {
         place: Place,
         fatal: Fatal,
     ) -> store::Result<Self> {
-        // What the journal still had is in the database before anything else is done with it.
+        // Flush the journal's remaining contents to the database before using it.
         let from = disk.journal()?.unwrap_or_default();
         let mut writes = Vec::new();
         for bytes in journal.replay(from)? {
@@ -186,36 +188,36 @@ impl LogStore {
         Ok(Self { memory, disk, writer: Arc::new(writer), applied: None, fatal })
     }
 
-    /// Purges nothing from now on that the durable applied state does not have.
+    /// Limits purging to the entries that the durable applied state covers.
     pub(super) fn kept_for(self, applied: watch::Receiver<Durable>) -> Self {
         Self { applied: Some(applied), ..self }
     }
 
-    /// Whose log this is; `id` makes it its own if it is nobody's.
+    /// Returns the node that owns this log, claiming it for `id` if it has no owner.
     pub fn owner(&self, id: NodeId) -> store::Result<NodeId> {
         let owner = self.disk.owner(id)?;
         self.lock().owner = Some(owner);
         Ok(owner)
     }
 
-    /// What the disk would give back: who the last vote was for, and the last index.
+    /// Returns the vote and the last log index.
     #[cfg(any(test, feature = "sim"))]
     pub fn kept(&self) -> (Option<Vote>, Option<u64>) {
         let memory = self.lock();
         (memory.vote, memory.last.map(|last| last.index))
     }
 
-    /// How far it is on the disk.
+    /// Returns a handle to the log's durable position.
     pub fn stored(&self) -> Stored {
         self.lock().stored.clone()
     }
 
     fn lock(&self) -> MutexGuard<'_, Memory> {
-        // No code that holds it can leave it half changed.
+        // No holder of this lock can leave the state half updated.
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Up to `bytes` of the entries from `from` up to before `to`, beyond the first.
+    /// Reads the entries in `from..to`, up to `bytes` but at least one.
     fn read(&self, from: u64, to: u64, bytes: usize) -> Result<Vec<Entry>, StorageError> {
         loop {
             let (from, to, cache) = self.lock().bounds(from, to);
@@ -226,14 +228,14 @@ impl LogStore {
             if from < cache {
                 let disk = self.disk.entries(from, to.min(cache), bytes);
                 found = disk.map_err(|e| self.fatal.tell(&e))?;
-                // It was enough, or the log was purged meanwhile.
+                // The range or byte limit was reached, or the log was purged concurrently.
                 let last = found.last().map(|e| e.log_id.index + 1);
                 if to <= cache || last.is_some_and(|last| last < cache) {
                     return Ok(found);
                 }
             }
             let rest = (from.max(cache), to);
-            // What was forgotten meanwhile is on the disk: without it there would be a gap.
+            // If the cache evicted entries concurrently, retry from disk to avoid a gap.
             if let Some(cached) = self.lock().cached(rest, bytes, found.is_empty()) {
                 found.extend(cached);
                 return Ok(found);

@@ -1,6 +1,6 @@
-//! The writer of the log: puts all pending additions into one frame of the journal, so that one
-//! sync serves everything that came during the last one (group commit). What an area of the journal
-//! holds is moved into the database while the other one is written.
+//! The Raft log writer. It batches pending writes into one journal frame, so that a single fsync
+//! covers them all (group commit). One journal area is flushed to the database while the other is
+//! written.
 
 use super::folding::Folding;
 use super::frame;
@@ -21,15 +21,16 @@ use store::journal::Journal;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::sleep;
 
-/// Who is told that a write is on the disk.
+/// The party to notify once a write is durable.
 pub(super) enum Tell {
-    /// Nobody: it may wait for another write's sync.
+    /// No listener, so the write can wait for another write's fsync.
     Nobody,
-    /// Those who look at [`Stored`](super::stored::Stored), as after every append.
+    /// Only the watchers of [`DurableLogId`](super::durable::DurableLogId), which every append
+    /// updates.
     Watchers,
-    /// Raft as well, for an append that it waits for.
+    /// openraft's callback for an append.
     Raft(LogFlushed<Types>),
-    /// Who waits for it.
+    /// A waiting caller.
     Caller(oneshot::Sender<Result<(), StorageError>>),
 }
 
@@ -38,26 +39,26 @@ pub(super) struct Job {
     tell: Tell,
 }
 
-/// Where writes are made.
+/// The execution context of the writer.
 #[derive(Clone, Debug)]
 pub(super) enum Place {
-    /// On a thread.
+    /// A dedicated thread.
     Thread,
-    /// In a task, in simulations: each takes up to so long, drawn anew.
+    /// A tokio task, for simulations. Each write takes a random time up to `latency`.
     Task { slowest: Slowest },
 }
 
-/// The longest time that a write of a simulated disk takes, which may change while it is used.
+/// The maximum write latency of a simulated disk, adjustable at run time.
 #[derive(Clone, Debug, Default)]
 pub struct Slowest(Arc<AtomicU64>);
 
 impl Slowest {
-    /// It is this from now on.
+    /// Sets the maximum latency.
     pub fn set(&self, time: Duration) {
         self.0.store(time.as_micros() as u64, Ordering::Relaxed);
     }
 
-    /// Returns after as long as a write takes.
+    /// Sleeps for a random time up to the maximum.
     pub(crate) async fn wait(&self) {
         let most = Duration::from_micros(self.0.load(Ordering::Relaxed));
         if !most.is_zero() {
@@ -74,18 +75,18 @@ impl From<Duration> for Slowest {
     }
 }
 
-/// Writes the log in the order of the calls.
+/// A handle that queues log writes in call order.
 pub(super) struct Writer(mpsc::Sender<Job>);
 
-/// Commits jobs.
+/// The state of the writer thread or task.
 struct Commits {
     journal: Journal,
-    /// What its area holds.
+    /// The writes in the current journal area.
     area: Vec<Write>,
     folding: Folding,
     memory: Arc<Mutex<Memory>>,
     fatal: Fatal,
-    /// The last one that needs no sync of its own.
+    /// The latest write that is waiting for another write's fsync.
     lazy: Option<Write>,
 }
 
@@ -122,12 +123,12 @@ impl Writer {
         Self(jobs)
     }
 
-    /// Hands a write over; returns when it is in the queue.
+    /// Queues a write without waiting for it to become durable.
     pub async fn send(&self, write: Write, tell: Tell) -> Result<(), StorageError> {
         self.0.send(Job { write, tell }).await.map_err(|_| broken(&Closed))
     }
 
-    /// Makes a write and returns when it is on the disk.
+    /// Queues a write and waits until it is durable.
     pub async fn wait(&self, write: Write) -> Result<(), StorageError> {
         let (tell, told) = oneshot::channel();
         self.send(write, Tell::Caller(tell)).await?;
@@ -145,7 +146,7 @@ fn with_all_that_waits(first: Job, queue: &mut mpsc::Receiver<Job>) -> Vec<Job> 
 
 impl Commits {
     fn memory(&self) -> MutexGuard<'_, Memory> {
-        // No code that holds it can leave it half changed.
+        // No holder of this lock can leave the state half updated.
         self.memory.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -178,14 +179,14 @@ impl Commits {
                     flushed.log_io_completed(io.copied());
                 }
                 Tell::Caller(tell) => {
-                    // Who waited may be gone.
+                    // The caller may have given up.
                     let _ = tell.send(told.as_ref().copied().map_err(|(e, _)| e.clone()));
                 }
             }
         }
     }
 
-    /// Returns when the changes are on the disk.
+    /// Writes a batch durably.
     fn store(&mut self, mut writes: Vec<Write>) -> store::Result<()> {
         if self.memory().failed() {
             return Err(store::Error::Fatal(Box::new(redb::Error::PreviousIo)));
@@ -199,14 +200,14 @@ impl Commits {
         let fits = self.journal.append(&frame)?;
         self.area.append(&mut writes);
         if !fits {
-            // Larger than an area: it goes where an area goes.
+            // The frame exceeds a journal area, so flush it straight to the database.
             self.turn()?;
             self.folding.wait()?;
         }
         Ok(())
     }
 
-    /// Begins the other area, once that is folded, and folds what this one holds.
+    /// Switches to the other area once its flush is complete, and starts flushing the current one.
     fn turn(&mut self) -> store::Result<()> {
         self.folding.wait()?;
         let next = self.journal.generation() + 1;

@@ -1,4 +1,5 @@
-//! Power cuts at any write: what was acknowledged is there again, once.
+//! Power loss tests: after a cut at any write, every acknowledged operation is recovered exactly
+//! once.
 
 use super::*;
 use crate::consensus::types::{Batch, Entry, LogId, SnapshotMeta, Vote};
@@ -11,24 +12,24 @@ use std::io::Cursor;
 use store::sim::SimDisk;
 use threat::entropy::Rng;
 
-/// What must be found again.
+/// The expected state after recovery.
 #[derive(Default)]
 struct Model {
-    /// Acknowledged entries by index, of which the first are applied.
+    /// The acknowledged entries by index. The first `applied` of them are applied.
     log: Vec<Entry>,
     applied: usize,
     vote: Option<Vote>,
-    /// What was under way when the power went: it may be there or not.
+    /// Entries in flight at the power loss, which may or may not survive.
     flying: Vec<Entry>,
     flying_vote: Option<Vote>,
-    /// Truncated, perhaps.
+    /// The target length of a truncation in flight.
     cut_to: Option<usize>,
     term: u64,
 }
 
 struct World {
     rng: Rng,
-    /// Of the log, its journal and the state.
+    /// The disks of the log, the journal and the state.
     disks: [SimDisk; 3],
     model: Model,
     sequence: u64,
@@ -62,7 +63,7 @@ impl World {
         Entry { log_id: id(self.model.term, index), payload }
     }
 
-    /// One step; an error means that the power went.
+    /// Performs one random operation. An error means that the power was lost.
     async fn step(&mut self, s: &mut Storage) -> Result<(), StorageError> {
         let m = &mut self.model;
         match self.rng.below(10) {
@@ -107,8 +108,8 @@ impl World {
         Ok(())
     }
 
-    /// A snapshot from a leader that is ahead. As openraft does, conflicting entries are truncated
-    /// first, and the log is purged while the snapshot is being installed.
+    /// Installs a snapshot from a leader that is ahead. Like openraft, it purges the log
+    /// concurrently.
     async fn install(&mut self, s: &mut Storage) -> Result<(), StorageError> {
         let upto = self.model.log.len() + self.rng.below(4);
         let mut ahead = self.model.log.clone();
@@ -135,7 +136,7 @@ impl World {
         Ok(())
     }
 
-    /// Whether what was found after a start is what may be; takes it for what is from now on.
+    /// Checks the recovered state against the model, then adopts it as the new model.
     async fn check(&mut self, s: &mut Storage) {
         let m = &mut self.model;
         let vote = s.log.read_vote().await.unwrap();
@@ -144,7 +145,7 @@ impl World {
         let durable = s.state.durable().borrow().expect("the disk is well");
         let purged = state.last_purged_log_id.map_or(0, |p| p.index + 1);
         assert!(durable >= purged, "purged up to {purged}, applied only {durable}");
-        // What openraft does at a start: applies what is committed.
+        // Apply the committed entries, as openraft does at startup.
         StorageHelper::new(&mut s.log, &mut s.state).get_initial_state().await.unwrap();
         let state = s.log.get_log_state().await.unwrap();
         let end = state.last_log_id.map_or(0, |l| l.index as usize + 1);
@@ -166,7 +167,7 @@ impl World {
         } else {
             assert_eq!(state.last_purged_log_id, None);
         }
-        // Truncation that has begun goes on with what is applied as its floor.
+        // Later truncations never go below the applied entries.
         m.applied = count;
         m.log = all;
         (m.vote, m.flying_vote, m.cut_to) = (vote, None, None);
@@ -181,7 +182,7 @@ fn apply(log: &mut ControlLog, entry: &Entry) {
     }
 }
 
-/// Runs one world through its cuts and says how many operations were acknowledged.
+/// Runs one seed through `cuts` power losses and returns the number of acknowledged operations.
 fn run(seed: u64, cuts: usize) -> usize {
     let runtime = tokio::runtime::Builder::new_current_thread().build().unwrap();
     runtime.block_on(async {
@@ -202,7 +203,7 @@ fn run(seed: u64, cuts: usize) -> usize {
                 disk.power_cut();
             }
             drop(storage);
-            // The power may go again while it is opened.
+            // The power may fail again during recovery.
             if world.rng.chance(0.3) {
                 world.disks[which].cut_after(world.rng.below(20) as u64);
                 let _ = world.open();
@@ -223,7 +224,7 @@ fn after_a_power_cut_nothing_acknowledged_is_lost_or_applied_twice() {
     assert!(steps > 2_000, "only {steps} steps were acknowledged");
 }
 
-/// The test does see a disk that lies.
+/// The harness itself detects a disk that ignores fsync.
 #[test]
 fn a_disk_that_ignores_syncs_is_found_out() {
     let lied = |seed| {
@@ -277,7 +278,7 @@ fn nothing_is_stored_behind_what_failed() {
         s.log.blocking_append([entries[0].clone()]).await.unwrap();
         world.disks[1].fail_next_sync();
         assert!(s.log.blocking_append([entries[1].clone()]).await.is_err());
-        // The disk would take it.
+        // The disk itself would accept this write.
         assert!(s.log.blocking_append([entries[2].clone()]).await.is_err());
         assert!(s.log.save_vote(&Vote::new(9, 1)).await.is_err());
         world.disks.iter().for_each(SimDisk::power_cut);
@@ -298,7 +299,7 @@ async fn a_journal_that_lost_all_is_not_taken_for_a_new_one() {
         drop((log, state));
         closed.wait().await;
     };
-    // One that was never used may be opened again.
+    // A blank journal is valid if the storage was never used.
     close(open().unwrap()).await;
     let mut storage = open().unwrap();
     storage.log.save_vote(&Vote::new(3, 1)).await.unwrap();

@@ -1,8 +1,8 @@
-//! `state.redb`: a checkpoint of the applied state, and the last snapshot.
+//! `state.redb`: a checkpoint of the applied state, and the latest snapshot.
 //!
-//! A snapshot is a record here rather than a file of its own: it is replaced in one transaction
-//! together with the checkpoint, which a file with its temporary name, its renaming and its folder
-//! would do in several steps that a power cut can come between.
+//! The snapshot is a record rather than a separate file, so that one transaction replaces it
+//! together with the checkpoint. A file would need a write, a rename and a directory sync, and a
+//! power loss could fall between them.
 
 use super::Alive;
 use crate::consensus::limits::CACHE_BYTES;
@@ -17,7 +17,7 @@ use store::{Result, record};
 const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("state");
 const SCHEMA: Schema = Schema { first: 1, steps: &[], create };
 
-/// The version of the records.
+/// The record version.
 const VERSION: u8 = 1;
 
 const CHECKPOINT: &str = "checkpoint";
@@ -35,19 +35,19 @@ const fn schema_of(level: Level) -> u32 {
     1 + level.0.saturating_sub(Level::LEGACY.0)
 }
 
-/// The applied state as bytes.
+/// The serialized applied state.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(super) struct Checkpoint {
     pub last: Option<LogId>,
     pub membership: StoredMembership,
-    /// The control log, encoded.
+    /// The encoded control log.
     pub log: Vec<u8>,
 }
 
-/// The file.
+/// The state database.
 pub(super) struct StateDisk {
     db: Database,
-    // After the file: dropped when that is closed.
+    // Declared after `db`, so that it is dropped after the file closes.
     _alive: Alive,
 }
 
@@ -66,9 +66,9 @@ impl StateDisk {
         })
     }
 
-    /// Stores a checkpoint, and with `snapshot` the same state as the current snapshot; returns
-    /// when it is on the disk. What is older than what is stored was overtaken, by a snapshot from
-    /// the leader for example, and is left out.
+    /// Durably stores a checkpoint and, if `snapshot` is set, the same state as the current
+    /// snapshot. Data older than the stored version, which may come from the leader's snapshot, is
+    /// skipped.
     pub fn store(
         &self,
         state: &Checkpoint,
@@ -92,13 +92,11 @@ impl StateDisk {
         })
     }
 
-    /// The last checkpoint.
     pub fn checkpoint(&self) -> Result<Option<Checkpoint>> {
         let txn = self.db.read()?;
         get(&txn.open_table(TABLE)?, CHECKPOINT)
     }
 
-    /// The current snapshot.
     pub fn snapshot(&self) -> Result<Option<(SnapshotMeta, Vec<u8>)>> {
         let txn = self.db.read()?;
         get(&txn.open_table(TABLE)?, SNAPSHOT)

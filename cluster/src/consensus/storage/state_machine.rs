@@ -1,4 +1,4 @@
-//! The control log as openraft applies it: in memory, with checkpoints on the disk.
+//! The openraft state machine: the control log in memory, with checkpoints on disk.
 
 use super::state_disk::{Checkpoint, StateDisk};
 use super::stored::Stored;
@@ -15,7 +15,7 @@ use std::sync::{Arc, OnceLock, PoisonError, RwLock, RwLockReadGuard, RwLockWrite
 use threat::mutants::{Mutant, is_live};
 use tokio::sync::watch;
 
-/// The control log with its place in the Raft log.
+/// The control log and its position in the Raft log.
 #[derive(Clone, Debug, Default)]
 pub(in crate::consensus) struct Applied {
     pub log: ControlLog,
@@ -23,25 +23,26 @@ pub(in crate::consensus) struct Applied {
     membership: StoredMembership,
 }
 
-/// How many entries the state on the disk has; none once the disk has failed.
+/// The number of entries in the checkpoint, or `None` after a disk failure.
 pub(in crate::consensus) type Durable = Option<u64>;
 
 struct Shared {
     applied: RwLock<Applied>,
     /// The last applied index.
     index: watch::Sender<u64>,
-    /// The last one whose command is followed ([`regions::control_log::Command::is_followed`]).
+    /// The last applied index with a watched command
+    /// ([`regions::control_log::Command::is_watched`]).
     followed: watch::Sender<u64>,
     durable: watch::Sender<Durable>,
     disk: Worker<StateDisk>,
-    /// How far the log is on the disk; nothing beyond is applied. None in openraft's suite, which
-    /// applies what it has not appended.
+    /// The log's durable position, beyond which nothing is applied. `None` in openraft's test
+    /// suite, which applies entries without appending them.
     stored: Option<Stored>,
     watch: OnceLock<Arc<dyn Watch>>,
     fatal: Fatal,
 }
 
-/// Applies entries and makes snapshots. Clones share one state.
+/// A shared handle that applies entries and builds snapshots.
 #[derive(Clone)]
 pub(in crate::consensus) struct StateMachine(Arc<Shared>);
 
@@ -79,34 +80,33 @@ impl StateMachine {
         })))
     }
 
-    /// Lets the first that is given see what is applied from now on.
+    /// Sets the observer. Only the first call has an effect.
     pub fn watched_by(&self, watch: Arc<dyn Watch>) {
         let _ = self.0.watch.set(watch);
     }
 
-    /// Who sees it.
     pub fn watch(&self) -> Option<Arc<dyn Watch>> {
         self.0.watch.get().cloned()
     }
 
-    /// How many entries the state on the disk has, as it grows.
+    /// Subscribes to the number of checkpointed entries.
     pub fn durable(&self) -> watch::Receiver<Durable> {
         self.0.durable.subscribe()
     }
 
-    /// The last applied index, as it grows.
+    /// Subscribes to the applied index.
     pub fn index(&self) -> watch::Receiver<u64> {
         self.0.index.subscribe()
     }
 
-    /// The last applied index whose command is followed, as it grows.
+    /// Subscribes to the last applied index with a watched command.
     pub fn followed(&self) -> watch::Receiver<u64> {
         self.0.followed.subscribe()
     }
 
-    /// The applied state. Hold it for a moment only: applying waits.
+    /// Locks the applied state for reading. The guard blocks the state machine, so hold it briefly.
     pub fn read(&self) -> RwLockReadGuard<'_, Applied> {
-        // Only a panic while applying leaves it poisoned, and then openraft has stopped.
+        // Only a panic while applying poisons the lock, and then openraft has stopped.
         self.0.applied.read().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -114,7 +114,7 @@ impl StateMachine {
         self.0.applied.write().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Stores what is applied, if that is more than what is stored.
+    /// Checkpoints the applied state if it has advanced.
     pub async fn checkpoint(&self) -> Result<(), StorageError> {
         if Some(count(self.read().last)) <= *self.0.durable.borrow() {
             return Ok(());
@@ -138,7 +138,7 @@ impl StateMachine {
         let job = move |disk: &StateDisk| disk.store(&state, level, snapshot.as_ref());
         let stored = self.0.disk.run(job).await.map_err(|e| broken(&e))?;
         if let Err(error) = stored {
-            // Whoever waits for this state would wait for ever.
+            // Wake the waiters, which would otherwise hang.
             self.0.durable.send_replace(None);
             return Err(self.0.fatal.tell(&error));
         }
@@ -153,7 +153,8 @@ impl StateMachine {
     }
 }
 
-/// A change of who votes is followed, too, and what a new leader begins with.
+/// Returns whether an entry wakes watchers. Membership changes and a new leader's blank entry
+/// always do.
 fn is_followed(entry: &Entry) -> bool {
     match &entry.payload {
         EntryPayload::Normal(batch) => batch.0.iter().any(|r| r.command.is_followed()),
@@ -189,7 +190,7 @@ impl RaftSnapshotBuilder<Types> for StateMachine {
         let meta = SnapshotMeta {
             last_log_id: state.last,
             last_membership: state.membership.clone(),
-            // The state at an index is one thing, so its place names it.
+            // The state at a log id is unique, so the id identifies the snapshot.
             snapshot_id: state.last.map_or_else(String::new, |l| l.to_string()),
         };
         let snapshot = Box::new(Cursor::new(state.log.clone()));
@@ -253,7 +254,7 @@ impl RaftStateMachine<Types> for StateMachine {
         if let Some(watch) = self.0.watch.get() {
             watch.installed(index, &log);
         }
-        // Memory first: a checkpoint taken between the two has the new state, not the old one.
+        // Update memory first, so that a concurrent checkpoint captures the new state.
         *self.write() = Applied { log, last, membership };
         self.store(state, Some(meta.clone())).await?;
         self.0.index.send_replace(index);

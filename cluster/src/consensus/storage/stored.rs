@@ -1,11 +1,11 @@
-//! How far the log is durable on this node.
+//! Tracks the durable position of the local log.
 //!
-//! A leader sends its entries while they are being stored, so that a command waits for the slower
-//! of its own disk and a follower's, not for one after the other (Ongaro, "Consensus: bridging
-//! theory and practice", 2014, section 10.2.1). openraft 0.9 counts an entry as the leader's own
-//! from the moment that it is sent then. So the leader applies no entry before its own disk has it,
-//! and therefore acknowledges none, nor does it announce a higher commit index than it has stored.
-//! What is applied anywhere is on the disks of a majority, the leader's among them.
+//! A leader replicates entries while it is still writing them, so a command waits for the slower of
+//! two disks instead of both in sequence (Ongaro, "Consensus: bridging theory and practice", 2014,
+//! section 10.2.1). openraft 0.9 then counts the leader toward the quorum as soon as the entry is
+//! sent. To compensate, the leader does not apply, acknowledge or announce as committed any entry
+//! that is not yet on its own disk. Every applied entry is therefore durable on a majority that
+//! includes the leader.
 
 use crate::consensus::types::LogId;
 use std::sync::Arc;
@@ -15,13 +15,13 @@ use tokio::time::timeout;
 
 #[derive(Clone, Copy, Debug)]
 enum Reach {
-    /// Up to this entry.
+    /// The log is durable up to this entry.
     Upto(Option<LogId>),
-    /// The disk has failed: nothing more is stored.
+    /// The disk has failed, and nothing more will become durable.
     Failed,
 }
 
-/// Clones share it.
+/// A shared, watchable position of the last durable entry.
 #[derive(Clone, Debug)]
 pub(in crate::consensus) struct Stored(Arc<watch::Sender<Reach>>);
 
@@ -39,27 +39,26 @@ impl Stored {
         });
     }
 
-    /// The log is stored up to this entry.
+    /// Advances the position to at least `upto`.
     pub fn grow(&self, upto: Option<LogId>) {
         self.change(|old| old.max(upto));
     }
 
-    /// The log ends with this entry now.
+    /// Lowers the position after a truncation to `last`.
     pub fn cut(&self, last: Option<LogId>) {
         self.change(|old| old.min(last));
     }
 
-    /// Nothing more will be stored.
+    /// Marks the disk as failed.
     pub fn fail(&self) {
         self.0.send_replace(Reach::Failed);
     }
 
-    /// Whether the disk has failed.
     pub fn failed(&self) -> bool {
         matches!(*self.0.borrow(), Reach::Failed)
     }
 
-    /// As much of `wanted` as is stored.
+    /// Returns `wanted`, capped at the durable position.
     pub fn least(&self, wanted: Option<LogId>) -> Option<LogId> {
         match *self.0.borrow() {
             Reach::Upto(upto) => wanted.min(upto),
@@ -67,7 +66,7 @@ impl Stored {
         }
     }
 
-    /// Waits until the log is stored up to this entry; false when that will never be.
+    /// Waits until `entry` is durable. Returns `false` if the disk fails.
     pub async fn wait(&self, entry: Option<LogId>) -> bool {
         let there = |reach: &Reach| match reach {
             Reach::Upto(upto) => *upto >= entry,
@@ -78,9 +77,9 @@ impl Stored {
         matches!(reach, Ok(Reach::Upto(_)))
     }
 
-    /// As [`Self::least`], but waits for a while until all of it is stored.
+    /// Like [`Self::cap`], but first waits up to `max_wait` for `wanted` to become durable.
     pub async fn least_within(&self, wanted: Option<LogId>, while_: Duration) -> Option<LogId> {
-        // What is stored then is told, whether or not it is all.
+        // On timeout, report the part that is durable.
         let _ = timeout(while_, self.wait(wanted)).await;
         self.least(wanted)
     }

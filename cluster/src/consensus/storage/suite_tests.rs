@@ -4,10 +4,10 @@ use crate::consensus::types::Types;
 use openraft::testing::{StoreBuilder, Suite};
 use store::sim::SimDisk;
 
-/// Files in a folder of their own, written by threads.
+/// Storage in a temporary directory, with writer threads.
 struct Files;
 
-/// Simulated disks.
+/// Storage on simulated disks.
 struct Simulated;
 
 fn fatal() -> Fatal {
@@ -20,7 +20,7 @@ impl StoreBuilder<Types, LogStore, StateMachine, tempfile::TempDir> for Files {
         let (alive, _) = mpsc::channel(1);
         let log = log_disk::LogDisk::open(&folder.path().join("raft.redb"), alive.clone()).unwrap();
         let state = state_disk::StateDisk::open(&folder.path().join("state.redb"), alive).unwrap();
-        // The suite purges what it has not applied.
+        // No purge limit: the suite purges unapplied entries.
         let path = folder.path().join("raft.journal");
         let journal = Journal::open(&path, JOURNAL_AREA).unwrap();
         let log = LogStore::load(log, journal, Place::Thread, fatal()).unwrap();

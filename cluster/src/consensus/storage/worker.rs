@@ -1,4 +1,4 @@
-//! Work on a disk off the runtime: on one thread, in order; or by the caller in simulations.
+//! Runs blocking disk jobs in order on a dedicated thread, or inline in simulations.
 
 use super::Closed;
 use std::sync::Arc;
@@ -7,15 +7,15 @@ use tokio::sync::{mpsc, oneshot};
 
 type Job<D> = Box<dyn FnOnce(&D) + Send>;
 
-/// Jobs that may wait. There are checkpoints, snapshots, and reads of a snapshot: each waits for
-/// its end before the next of its kind.
+/// Capacity of the job queue. Checkpoints, snapshots and snapshot reads each have at most one job
+/// outstanding.
 const WAITING: usize = 8;
 
-/// Does jobs on a disk, one after the other.
+/// A serial executor of jobs on one disk.
 pub(super) enum Worker<D> {
-    /// On a thread, which ends when this is dropped.
+    /// A thread that exits when the worker is dropped.
     Thread(mpsc::Sender<Job<D>>, Arc<D>),
-    /// By the caller.
+    /// Execution on the caller's task.
     Inline(Arc<D>),
 }
 
@@ -36,14 +36,14 @@ impl<D: Send + Sync + 'static> Worker<D> {
         Self::Thread(jobs, disk)
     }
 
-    /// The disk itself, for what is done before the runtime starts.
+    /// Returns the disk for direct access during startup.
     pub fn disk(&self) -> &D {
         match self {
             Self::Thread(_, disk) | Self::Inline(disk) => disk,
         }
     }
 
-    /// Does `job` and gives what it gives.
+    /// Runs `job` and returns its result.
     pub async fn run<R: Send + 'static>(
         &self,
         job: impl FnOnce(&D) -> R + Send + 'static,
@@ -53,7 +53,7 @@ impl<D: Send + Sync + 'static> Worker<D> {
             Self::Thread(jobs, _) => {
                 let (tell, told) = oneshot::channel();
                 let job: Job<D> = Box::new(move |disk| {
-                    // Who asked may be gone; the job counts.
+                    // The job runs even if the caller has given up.
                     let _ = tell.send(job(disk));
                 });
                 jobs.send(job).await.map_err(|_| Closed)?;

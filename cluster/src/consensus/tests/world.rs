@@ -1,4 +1,4 @@
-//! A cluster in one thread and in virtual time, on simulated disks.
+//! A single-threaded Raft cluster with virtual time and simulated disks.
 
 use crate::consensus::*;
 use regions::control_log::{Client, Command, ControlLog, Reply, Request};
@@ -11,7 +11,7 @@ use tokio::time::sleep;
 
 pub const WITHIN: Duration = Duration::from_millis(1_500);
 
-/// Runs a test in virtual time, seeded.
+/// Runs a seeded test in virtual time.
 pub fn simulate<F: Future<Output = ()>>(seed: u64, test: F) {
     seed_thread(seed);
     let mut builder = tokio::runtime::Builder::new_current_thread();
@@ -23,23 +23,23 @@ pub struct Host {
     node: Option<Arc<Consensus>>,
 }
 
-/// A cluster whose nodes can be cut off, killed and started again.
+/// A cluster whose nodes can be partitioned, killed and restarted.
 #[derive(Clone)]
 pub struct World {
     pub net: MemoryNet,
     pub hosts: Arc<Mutex<BTreeMap<NodeId, Host>>>,
     snapshot_every: u64,
-    /// What it takes at most to write the log.
+    /// The maximum latency of a log write.
     sync: Duration,
 }
 
 impl World {
-    /// Nodes 1 to `voters`, founded and with a leader.
+    /// Bootstraps nodes `1..=voters` and waits for a leader.
     pub async fn new(seed: u64, voters: u64, snapshot_every: u64) -> Self {
         Self::with_disks(seed, voters, snapshot_every, Duration::ZERO).await
     }
 
-    /// As [`Self::new`], but to write the log takes up to `sync`.
+    /// Like [`Self::new`], but log writes take up to `sync`.
     pub async fn with_disks(seed: u64, voters: u64, snapshot_every: u64, sync: Duration) -> Self {
         let net = MemoryNet::new(seed);
         net.weather(0.0, Duration::from_millis(4));
@@ -72,7 +72,7 @@ impl World {
         host.node = Some(Arc::new(node));
     }
 
-    /// The power goes.
+    /// Cuts a node's power.
     pub async fn kill(&self, id: NodeId) {
         self.net.disconnect(id);
         let mut hosts = self.hosts.lock().await;
@@ -91,7 +91,7 @@ impl World {
         self.hosts.lock().await.values().filter_map(|h| h.node.clone()).collect()
     }
 
-    /// The node that leads with a majority behind it, once there is one.
+    /// Waits for a leader that a quorum confirms.
     pub async fn leader(&self) -> Arc<Consensus> {
         for _ in 0..600 {
             for node in self.nodes().await {
@@ -104,7 +104,7 @@ impl World {
         panic!("nobody leads: {:?}", self.nodes().await);
     }
 
-    /// Asks one node after the other, again and again, until there is a reply.
+    /// Retries a request on each node in turn until one replies.
     pub async fn ask(&self, client: Client, sequence: u64, command: Command) -> Reply {
         let request = Request { client, sequence, command };
         for _ in 0..400 {
@@ -120,7 +120,7 @@ impl World {
         panic!("no reply to {request:?}");
     }
 
-    /// Waits until all nodes have applied the same, and gives that.
+    /// Waits until all nodes have applied the same state, and returns it.
     pub async fn settle(&self) -> ControlLog {
         let leader = self.leader().await;
         for _ in 0..400 {
@@ -136,7 +136,7 @@ impl World {
         panic!("the nodes do not agree: {:?}", self.nodes().await);
     }
 
-    /// A region, an admitted node and a workload for each of `clients`.
+    /// Creates a region, an admitted node and one workload per client.
     pub async fn furnish(&self, clients: u32) {
         let (region, name) = ("a", "n1");
         let mut commands = vec![

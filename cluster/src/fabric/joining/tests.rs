@@ -1,4 +1,4 @@
-//! An invitation within one process.
+//! In-process enrollment tests.
 
 use super::super::memory::MemoryTransport;
 use super::super::tls::Credentials;
@@ -40,7 +40,7 @@ impl World {
         let authority = authority::found("acme", SystemTime::now()).unwrap();
         let inviter = Arc::new(inviter(&authority, 1));
         let token = inviter.token("ca", SystemTime::now() + LONG);
-        // Through its word, as a person carries it.
+        // Round-trip the token through its text form, as an operator would.
         let token = token.to_string().parse().unwrap();
         let listener = Box::new(net.listen("ca"));
         let run = tokio::spawn(Arc::clone(&inviter).run(listener, SystemTime::now));
@@ -64,11 +64,11 @@ async fn a_token_lets_one_node_in_under_its_name_once() {
     let shown = Credentials::of_pem(&welcome.authorities, &welcome.certificate, &pair.key).unwrap();
     assert_eq!(*shown.identity(), identity());
     assert_eq!(welcome.settings, world.inviter.invitation.settings);
-    // The certificate is of this key, not of any.
+    // The certificate is bound to this key.
     assert!(Credentials::of_pem(&welcome.authorities, &welcome.certificate, &other.key).is_err());
     let again = world.ask(&world.token, &other).await.map(|_| ());
     assert!(matches!(again, Err(Error::Refused(Refusal::Used))), "{again:?}");
-    // An answer that was lost is given again, to the same key.
+    // The same key may retry after a lost response.
     let (_, let_in) = world.ask(&world.token, &pair).await.unwrap();
     let_in.stored().await;
     world.ends().await.unwrap();
@@ -84,7 +84,7 @@ async fn a_wrong_secret_is_refused_and_few_of_them_end_it() {
         let refused = world.ask(&wrong, &pair).await.map(|_| ());
         assert!(matches!(refused, Err(Error::Refused(Refusal::Wrong))), "{refused:?}");
     }
-    // Who has the right one comes too late, whether it ends before or after.
+    // The correct secret now fails too, whether or not the inviter has exited yet.
     assert!(world.ask(&world.token, &pair).await.is_err());
     assert!(matches!(world.ends().await, Err(Error::Guessed)));
 }
@@ -95,7 +95,7 @@ async fn nothing_is_told_to_who_is_not_the_authority_of_the_token() {
     let pair = authority::pair().unwrap();
     let mut flipped = world.token.clone();
     flipped.pin[0] ^= 1;
-    // An authority of the same name that is another one.
+    // A different authority with the same name.
     let imposter = authority::found("acme", SystemTime::now()).unwrap();
     let imposter = Arc::new(inviter(&imposter, 1));
     let told = tokio::spawn(imposter.run(Box::new(world.net.listen("imposter")), SystemTime::now));
@@ -105,7 +105,7 @@ async fn nothing_is_told_to_who_is_not_the_authority_of_the_token() {
         assert!(matches!(refused, Err(Error::NotTheAuthority { .. })), "{refused:?}");
     }
     assert!(!told.is_finished());
-    // A node of the cluster, whose certificate is of the right authority.
+    // A cluster node, whose certificate comes from the right authority.
     let now = SystemTime::now();
     let made = authority::issue(&world.authority.key, &identity(), now, LONG).unwrap();
     let (acceptor, name) = (node_acceptor(&world.authority, &made), "a-node");
@@ -118,13 +118,14 @@ async fn nothing_is_told_to_who_is_not_the_authority_of_the_token() {
     let refused = world.ask(&token, &pair).await.map(|_| ());
     assert!(matches!(refused, Err(Error::NotTheAuthority { .. })), "{refused:?}");
     assert!(node.await.unwrap().is_err());
-    // Somebody who ends the connection, or is not there.
+    // An address without a listener.
     let nowhere = Token { address: "nowhere".into(), ..world.token.clone() };
     let refused = world.ask(&nowhere, &pair).await.map(|_| ());
     assert!(matches!(refused, Err(Error::Unreachable { .. })), "{refused:?}");
 }
 
-/// What a node that turned bad would show: the chain that is asked for, under its own name.
+/// Builds a compromised node's acceptor: a chain to the pinned authority, but with the node's own
+/// name.
 fn node_acceptor(authority: &authority::Made, made: &authority::Made) -> TlsAcceptor {
     use rustls::pki_types::pem::PemObject;
     use rustls::pki_types::{CertificateDer, PrivateKeyDer};
@@ -154,7 +155,7 @@ async fn garbage_and_idle_connections_keep_no_node_out() {
         }
         held.push(stream);
     }
-    // Within TLS, too: no message, and a key that is none.
+    // Garbage inside TLS: an invalid message, a malformed key and an empty frame.
     for request in [vec![9; 40], request(&world.token, vec![4; 64]), vec![0; 0]] {
         let Client { connector, name } = tls::client(world.token.pin).unwrap();
         let stream = world.net.connect("ca").await.unwrap();

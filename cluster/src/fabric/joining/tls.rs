@@ -1,5 +1,5 @@
-//! TLS of an invitation: the server shows a certificate of the authority, with the authority's own
-//! behind it; the client trusts the one whose hash is in its token. It has no certificate itself.
+//! TLS for enrollment. The server presents a leaf certificate followed by its authority, and the
+//! client trusts the authority whose hash its token pins. The client has no certificate.
 
 use super::super::authority::Made;
 use super::super::error::Error as LinkError;
@@ -20,21 +20,20 @@ use std::sync::Arc;
 use std::time::SystemTime;
 use tokio_rustls::{TlsAcceptor, TlsConnector};
 
-/// What both sides say that they speak.
 const ALPN: &[u8] = b"watchfire-join/1";
 
-/// The name in the certificate of who invites. No node has a certificate with it, so that none can
-/// take an invitation in the authority's place; and it is no node's, so that nodes do not take it.
+/// The DNS name of the inviter's certificate. No node certificate has it, so a node cannot
+/// impersonate the inviter, and nodes do not accept the inviter as a peer.
 pub(super) const NAME: &str = "joining.watchfire.internal";
 
-/// Has SHA-256. That it is of TLS 1.3 is seen when this is compiled.
+/// The source of the SHA-256 implementation. The `match` is evaluated at compile time.
 static SHA256_SUITE: &Tls13CipherSuite =
     match rustls::crypto::ring::cipher_suite::TLS13_AES_128_GCM_SHA256.tls13() {
         Some(suite) => suite,
         None => panic!(),
     };
 
-/// SHA-256, as `openssl x509 -fingerprint -sha256` has it of a certificate.
+/// Returns the SHA-256 hash, which for a certificate equals `openssl x509 -fingerprint -sha256`.
 pub(super) fn sha256(bytes: &[u8]) -> [u8; 32] {
     let mut hash = [0; 32];
     hash.copy_from_slice(SHA256_SUITE.common.hash_provider.hash(bytes).as_ref());
@@ -45,7 +44,7 @@ fn provider() -> Arc<CryptoProvider> {
     Arc::new(rustls::crypto::ring::default_provider())
 }
 
-/// The side of the authority, and the hash by which the other side knows it.
+/// Returns the inviter's acceptor and the hash that clients pin.
 pub(super) fn acceptor(
     authorities: &str,
     made: &Made,
@@ -61,7 +60,7 @@ pub(super) fn acceptor(
     let verifier = Pinned { pin, provider: provider() };
     let now = now.duration_since(SystemTime::UNIX_EPOCH).unwrap_or_default();
     let now = UnixTime::since_unix_epoch(now);
-    // What the other side would refuse is told here.
+    // Fail here if the client would reject this chain.
     verifier.verify_server_cert(&own, std::slice::from_ref(&root), &name, &[], now).map_err(
         |e| LinkError::Certificate(format!("the authority's key and certificate differ: {e}")),
     )?;
@@ -75,13 +74,13 @@ pub(super) fn acceptor(
     Ok((TlsAcceptor::from(Arc::new(config)), pin))
 }
 
-/// The side of the new node.
+/// The TLS client of a new node.
 pub(super) struct Client {
     pub connector: TlsConnector,
     pub name: ServerName<'static>,
 }
 
-/// A client that believes the authority of this hash.
+/// Creates a client that trusts the authority with this hash.
 pub(super) fn client(pin: [u8; 32]) -> Result<Client, Error> {
     let verifier = Arc::new(Pinned { pin, provider: provider() });
     let mut config = ClientConfig::builder_with_provider(provider())
@@ -95,7 +94,7 @@ pub(super) fn client(pin: [u8; 32]) -> Result<Client, Error> {
     Ok(Client { connector: TlsConnector::from(Arc::new(config)), name })
 }
 
-/// Finds the authority by its hash among what the server shows, and has webpki do the rest.
+/// A verifier that finds the pinned authority in the server's chain and leaves the rest to webpki.
 #[derive(Debug)]
 struct Pinned {
     pin: [u8; 32],

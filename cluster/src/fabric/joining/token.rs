@@ -1,28 +1,29 @@
-//! The token of an invitation: a single string to be copied to another machine.
+//! The invitation token: one string that is copied to the new machine.
 
 use super::{Error, tls::sha256};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use std::str::FromStr;
 
-/// The layout: this byte, the second of its end, the pin, the secret, the address, a check.
+/// The layout is this version byte, the expiry, the pin, the secret, the address and a checksum.
 const VERSION: u8 = 1;
 
-/// Bytes before the address.
+/// Size of the fields before the address.
 const FIXED: usize = 1 + 8 + 32 + 16;
 
-/// Bytes of the check: the beginning of the hash of all before it, against slips of the hand.
+/// Size of the checksum, a prefix of the SHA-256 hash of the preceding bytes. It detects copying
+/// errors.
 const CHECK: usize = 4;
 
-/// Bytes of an address: a host name of 253 and a port.
+/// Maximum address length: a 253-byte host name and a port.
 const ADDRESS: usize = 260;
 
-/// 128 bits that only the two sides of an invitation know.
+/// The 128-bit secret shared by the inviter and the new node.
 #[derive(Clone, Copy, Serialize, Deserialize)]
 pub struct Secret(pub [u8; 16]);
 
 impl Secret {
-    /// Whether they are equal, in a time that does not tell where they differ.
+    /// Compares two secrets in constant time.
     pub(super) fn is(&self, other: &Self) -> bool {
         let differ = self.0.iter().zip(&other.0).fold(0, |all, (a, b)| all | (a ^ b));
         std::hint::black_box(differ) == 0
@@ -35,16 +36,15 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// What a new node needs to be let in. Its text is the word to copy, which is secret.
+/// The data that a new node needs to enroll. Its `Display` form contains the secret.
 #[derive(Clone, Debug)]
 pub struct Token {
-    /// Where the other side listens.
+    /// The inviter's address.
     pub address: String,
-    /// When the invitation is over, in seconds since 1970, by the other side's clock.
+    /// The expiry in Unix seconds, by the inviter's clock.
     pub expires: u64,
-    /// SHA-256 of the authority's certificate (DER).
+    /// The SHA-256 hash of the authority's DER certificate.
     pub pin: [u8; 32],
-    /// The secret.
     pub secret: Secret,
 }
 
@@ -89,7 +89,7 @@ impl FromStr for Token {
     }
 }
 
-/// The letters of base64url (RFC 4648, section 5), without padding.
+/// The base64url alphabet (RFC 4648, section 5). Tokens have no padding.
 const LETTERS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 
 fn encode(bytes: &[u8]) -> String {
@@ -112,7 +112,7 @@ fn decode(text: &str) -> Option<Vec<u8>> {
             value = value << 6 | LETTERS.iter().position(|l| l == letter)? as u32;
         }
         value <<= 6 * (4 - four.len());
-        // A single letter is less than a byte.
+        // A single character encodes less than a byte.
         let count = four.len().checked_sub(2)? + 1;
         bytes.extend_from_slice(&value.to_be_bytes()[1..=count]);
     }
@@ -159,7 +159,7 @@ mod tests {
             let mut letters = text.clone().into_bytes();
             letters[at] = if letters[at] == b'x' { b'y' } else { b'x' };
             let parsed = String::from_utf8(letters).unwrap().parse::<Token>();
-            // Of the last letter only some bits count.
+            // Only some bits of the last character are significant.
             let same = parsed.as_ref().is_ok_and(|t| t.to_string() == text);
             assert!(parsed.is_err() || same, "letter {at}");
             assert!(matches!(text[..at].parse::<Token>(), Err(Error::Garbled)), "cut at {at}");

@@ -1,4 +1,4 @@
-//! Links that can be cut and healed.
+//! Network partitions for in-process tests.
 
 use crate::BoxFuture;
 use crate::fabric::{BoxStream, MemoryTransport, Transport};
@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// Who can say nothing to whom.
+/// The shared set of blocked links.
 #[derive(Clone, Default)]
 pub struct Cuts(Arc<Mutex<Cut>>);
 
@@ -20,23 +20,23 @@ struct Cut {
 }
 
 impl Cuts {
-    /// Cuts both ways between two.
+    /// Blocks both directions between two nodes.
     pub fn cut(&self, a: &str, b: &str) {
         let mut cuts = self.0.lock().unwrap();
         cuts.pairs.extend([(a.into(), b.into()), (b.into(), a.into())]);
     }
 
-    /// Cuts one way: what one begins to say to the other.
+    /// Blocks the connections that `from` opens to `to`.
     pub fn cut_way(&self, from: &str, to: &str) {
         self.0.lock().unwrap().pairs.insert((from.into(), to.into()));
     }
 
-    /// Cuts these off from everybody.
+    /// Isolates these nodes from all others.
     pub fn cut_off(&self, names: &[&str]) {
         self.0.lock().unwrap().off.extend(names.iter().map(|n| (*n).to_owned()));
     }
 
-    /// Heals all.
+    /// Removes all partitions.
     pub fn heal(&self) {
         *self.0.lock().unwrap() = Cut::default();
     }
@@ -49,7 +49,7 @@ impl Cuts {
     }
 }
 
-/// Connections of one node within this process, which end when they are used while they are cut.
+/// One node's in-process connector. Its connections fail when used during a partition.
 pub struct CutTransport {
     net: MemoryTransport,
     from: String,

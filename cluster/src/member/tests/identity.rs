@@ -1,4 +1,4 @@
-//! Whose word is taken: forged ids, names that were removed, names that are barred.
+//! Authorization tests with forged ids, removed nodes and barred names.
 
 use super::*;
 use crate::BoxFuture;
@@ -9,7 +9,7 @@ use std::sync::atomic::AtomicUsize;
 
 const LANES: [Lane; 5] = [Lane::Control, Lane::Raft, Lane::Gossip, Lane::Data, Lane::Bulk];
 
-/// What would change something, on the lanes that are decoded here.
+/// Returns a request that would change state if the lane accepted it.
 fn harm(lane: Lane) -> Vec<u8> {
     match lane {
         Lane::Control => {
@@ -25,7 +25,7 @@ fn harm(lane: Lane) -> Vec<u8> {
     }
 }
 
-/// Asks on each lane. Why each is refused.
+/// Sends a request on each lane and returns the rejection reasons.
 async fn refused_on_each(world: &World, identity: &Identity, id: u64, at: &str) -> Vec<String> {
     let fabric = world.fabric(identity);
     fabric.is_node(id);
@@ -73,7 +73,7 @@ async fn a_forged_id_is_refused_on_each_lane_and_changes_nothing() {
     let world = World::new();
     let [eu, us, _ap] = three(&world).await;
     let before = eu.status();
-    // Another name, another region, and the right name under the id of another.
+    // A wrong name, a wrong region, and the right name with another node's id.
     for (who, id) in [(node("us", "us-9"), 2), (node("eu", "us-1"), 2), (node("us", "us-1"), 1)] {
         let reasons = refused_on_each(&world, &who, id, "eu-1").await;
         let whose = if id == 2 { "us-1 in us" } else { "eu-1 in eu" };
@@ -83,7 +83,7 @@ async fn a_forged_id_is_refused_on_each_lane_and_changes_nothing() {
     assert_eq!(after.connections.refused, before.connections.refused + 15);
     assert_eq!(after.term, before.term);
     assert!(!eu.read(|log| log.settings().flags().contains_key("forged")).1);
-    // A member that speaks for another within its own connection.
+    // A member that impersonates another over its own connection.
     let member = world.fabric(&node("us", "us-1"));
     member.is_node(2);
     let arrive =
@@ -97,7 +97,7 @@ async fn a_forged_id_is_refused_on_each_lane_and_changes_nothing() {
     let other = threat::codec::encode(1, &(1u32, other)).unwrap();
     assert!(member.ask("eu-1", 1, Lane::Raft, other, LONG).await.unwrap().is_empty());
     assert_eq!(eu.status().term, before.term);
-    // A node that nobody has taken in may ask to be, and nothing else.
+    // An unknown node may only request to join.
     let stranger = world.fabric(&node("us", "us-9"));
     let told = stranger.ask("eu-1", 0, Lane::Control, harm(Lane::Control), LONG).await.unwrap();
     let told: ControlResponse = control::decode(&told).unwrap();
@@ -108,7 +108,7 @@ async fn a_forged_id_is_refused_on_each_lane_and_changes_nothing() {
     assert_eq!(us.propose(flag("honest")).await.unwrap(), Reply::Done);
 }
 
-/// Counts what it is asked.
+/// A handler that counts its requests.
 #[derive(Default)]
 struct Counting(AtomicUsize);
 
@@ -145,7 +145,7 @@ async fn a_node_that_was_removed_is_refused_under_its_former_id() {
     removed(&world, &eu).await;
     let reasons = refused_on_each(&world, &node("us", "us-1"), 2, "eu-1").await;
     assert!(reasons.iter().all(|r| r.contains("removed for good")), "{reasons:?}");
-    // One that comes back all the same hears why nobody takes it in.
+    // A removed node that returns gets an explanation.
     let fabric = world.fabric(&node("us", "us-1"));
     fabric.is_node(2);
     let (to, asked) = (["eu-1".into(), "ap-1".into()], ControlRequest::Status { digest: false });
@@ -162,12 +162,12 @@ async fn a_name_that_is_barred_gets_nothing_until_that_is_lifted() {
         propose(&world, "eu-1", bar("us-1", false)).await,
         ControlResponse::Reply(Reply::Done)
     ));
-    // New connections and those that are there.
+    // Both new and existing connections are rejected.
     let reasons = refused_on_each(&world, &node("us", "us-1"), 2, "eu-1").await;
     assert!(reasons.iter().all(|r| r.contains("cluster unbar us-1")), "{reasons:?}");
     assert!(us.propose(flag("barred")).await.is_err());
     assert!(!eu.read(|log| log.settings().flags().contains_key("barred")).1);
-    // Another one of three could agree on nothing alone.
+    // Barring a second of three voters would destroy the quorum.
     let told = propose(&world, "eu-1", bar("ap-1", false)).await;
     assert!(
         matches!(&told, ControlResponse::Refused(r) if r.contains("1 of 3 voters")),
@@ -178,7 +178,7 @@ async fn a_name_that_is_barred_gets_nothing_until_that_is_lifted() {
         ControlResponse::Reply(_)
     ));
     until("it goes on as who it was", || us.status().digest == eu.status().digest).await;
-    // Removed, too: its certificate lets it in only once that is lifted.
+    // After removal, the certificate allows rejoining only once the bar is lifted.
     propose(&world, "eu-1", bar("us-1", false)).await;
     removed(&world, &eu).await;
     us.shutdown().await.unwrap();
@@ -211,7 +211,7 @@ async fn an_operator_that_is_barred_asks_nothing_more() {
         propose(&world, "eu-1", bar("ann", true)).await,
         ControlResponse::Reply(Reply::Done)
     ));
-    // On the connection that was there, and on a new one.
+    // Rejected on both the existing connection and a new one.
     for _ in 0..2 {
         let refused =
             control::ask(&ann, "eu-1", &ControlRequest::Status { digest: false }, LONG).await;
@@ -226,7 +226,7 @@ async fn an_operator_that_is_barred_asks_nothing_more() {
     .await;
 }
 
-/// Removes `us-1`: what it owns has to move first, which may take longer than one answer.
+/// Removes `us-1`, with retries because draining it can exceed one request's timeout.
 async fn removed(world: &World, eu: &Member) {
     until_async(|| async {
         let _ = world.ask(&["eu-1", "ap-1"], ControlRequest::Remove("us-1".into())).await;
@@ -235,7 +235,7 @@ async fn removed(world: &World, eu: &Member) {
     .await;
 }
 
-/// Dialling again has its pauses.
+/// Polls an async condition, to ride out the reconnect backoff.
 async fn until_async<F: Future<Output = bool>>(mut holds: impl FnMut() -> F) {
     let since = Instant::now();
     while !holds().await {

@@ -1,4 +1,4 @@
-//! Three regions: who owns what, and what becomes of it when nodes are cut off.
+//! Workload ownership across three regions under partitions.
 
 use super::*;
 use crate::coordinator::View;
@@ -13,7 +13,7 @@ struct Three {
 const NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
 impl Three {
-    /// Three regions of a node, each with its part of the workloads.
+    /// Starts three single-node regions and waits until each has its share of the workloads.
     async fn start() -> Self {
         let world = World::new();
         let eu = world.node("eu-1", 1, 1, &[]).await;
@@ -25,7 +25,7 @@ impl Three {
         three
     }
 
-    /// Until the nodes act for so many workloads, most first.
+    /// Waits until the nodes hold these numbers of leases, in descending order.
     async fn until_shared(&self, counts: &[usize]) {
         self.look(LONG, "the workloads are shared out", || {
             let mut acting = self.nodes.each_ref().map(|n| n.ownership().acting().len());
@@ -35,13 +35,14 @@ impl Three {
         .await;
     }
 
-    /// Looks until it holds, and that never two act for one workload.
+    /// Polls until `condition` holds, asserting that no workload has two active owners.
     async fn look(&self, within: Duration, what: &str, mut holds: impl FnMut() -> bool) {
         let since = Instant::now();
         while !holds() {
             let all = self.nodes.each_ref().map(|n| n.ownership());
             for workload in 0..WORKLOADS {
-                // Who acts is asked one after the other: an epoch that was over in between is none.
+                // Nodes are polled in sequence, so recheck to rule out a handover between two
+                // reads.
                 let epochs: Vec<u64> = all.iter().filter_map(|o| o.acts(workload)).collect();
                 let still = all.iter().filter(|o| o.acts(workload).is_some()).count();
                 assert!(epochs.len() < 2 || still < 2, "{workload}: {epochs:?} act at once");
@@ -66,7 +67,7 @@ impl Three {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_dead_node_owned_has_one_owner_with_a_later_epoch_in_time() {
     let three = Three::start().await;
-    // Not the leader first, then the one that leads.
+    // Fail a follower. A separate test fails the leader.
     let gone = (three.leader() + 1) % 3;
     let before = three.view(three.leader()).workloads;
     let theirs: Vec<u32> = three.nodes[gone].ownership().acting().into_keys().collect();
@@ -82,7 +83,7 @@ async fn what_a_dead_node_owned_has_one_owner_with_a_later_epoch_in_time() {
             })
         })
         .await;
-    // Both others got about half of it, and nothing else has moved.
+    // Each survivor got about half, and nothing else moved.
     let after = three.view(others[0]).workloads;
     for node in &others {
         let id = three.nodes[*node].status().id;
@@ -90,14 +91,14 @@ async fn what_a_dead_node_owned_has_one_owner_with_a_later_epoch_in_time() {
         assert!((6..=15).contains(&got), "node {id} got {got}");
     }
     assert!(before.iter().all(|(w, b)| theirs.contains(w) || after[w] == *b));
-    // What it still sends is refused.
+    // The old owner is fenced.
     let fence = three.nodes[others[0]].fence();
     assert!(fence.admit(theirs[0], before[&theirs[0]].epoch).is_err());
     assert!(fence.admit(theirs[0], after[&theirs[0]].epoch).is_ok());
-    // It saw nothing of this, and acts no more.
+    // The isolated node saw no change, but its leases have expired.
     assert_eq!(three.view(gone).workloads, before);
     assert!(three.nodes[gone].ownership().acting().is_empty());
-    // It is back, and has what is at home there again.
+    // After healing, its workloads fail back.
     three.world.cuts.heal();
     three.until_shared(&[22, 21, 21]).await;
 }
@@ -118,8 +119,8 @@ async fn a_failover_ends_as_planned_although_coordinators_fail_during_it() {
             three.world.begin(&three.nodes[node], coordinator);
         }
     };
-    // The one that finds out and moves workloads, and the one that gets some; from before the
-    // failure is agreed on to after the last one has moved.
+    // Restart the coordinators of the leader and of a receiving node, from before the failure is
+    // detected until after the last move.
     let failing = async { tokio::join!(fail(leader, 370), fail(other, 410)) };
     let survivors = [leader, other].map(|n| three.nodes[n].ownership());
     let taken = three.look(Duration::from_secs(8), "others act for all that it owned", || {
@@ -203,7 +204,7 @@ async fn a_region_is_emptied_and_filled_again_as_the_plan_says() {
             })
             .await;
         assert!(three.nodes[1].ownership().acting().is_empty());
-        // Nothing is left to do, and taking the order back is the way home.
+        // Nothing remains to move, and clearing the directive causes failback.
         assert_eq!(planned(Some(order)).await.steps, []);
         let home = planned(None).await;
         assert_eq!(home.steps.len(), 21);

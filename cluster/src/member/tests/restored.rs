@@ -1,4 +1,4 @@
-//! A voter that is started from an older copy of its folder.
+//! Tests of voters that start from a backup of their data directory.
 
 use super::*;
 use std::path::Path;
@@ -12,7 +12,7 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
-/// Three nodes that vote.
+/// Starts three voters.
 async fn three(world: &World) -> [Member; 3] {
     let eu = world.node("eu-1", 1, 1, &[]).await;
     timeout(LONG, eu.admitted()).await.unwrap();
@@ -22,8 +22,8 @@ async fn three(world: &World) -> [Member; 3] {
     [eu, us, ap]
 }
 
-/// `us-1` and `ap-1` agree on a flag without `eu-1`. Then `us-1` forgets it, and `ap-1` is away:
-/// the two that are left are a majority, and neither has the flag.
+/// `us-1` and `ap-1` commit a flag without `eu-1`. Then `us-1` is restored from an older backup
+/// while `ap-1` is down, so the remaining majority lacks the flag.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn what_a_restored_voter_acknowledged_is_not_undone() {
     let world = World::new();
@@ -40,7 +40,7 @@ async fn what_a_restored_voter_acknowledged_is_not_undone() {
     copy(&world.path("backup"), &world.path("us-1"));
     let us = world.restored("us-1", 2, 100).await;
     let eu = world.node("eu-1", 1, 2, &[]).await;
-    // Several elections could have been held.
+    // Long enough for several elections.
     sleep(Duration::from_secs(5)).await;
     assert_eq!((eu.status().leader, us.status().leader), (None, None));
     assert_eq!(us.status().role, "restored");
@@ -51,12 +51,12 @@ async fn what_a_restored_voter_acknowledged_is_not_undone() {
         let has = || member.read(|log| log.settings().flags().contains_key("acknowledged")).1;
         until("it has the flag", has).await;
     }
-    // It votes again: without one of the others there is a majority.
+    // The restored node votes again, so the cluster survives losing another voter.
     eu.shutdown().await.unwrap();
     assert_eq!(us.propose(flag("later")).await.unwrap(), Reply::Done);
 }
 
-/// Its files tell of a leader whose lease lasts as far as they know.
+/// The backup records a leader whose lease appears to be still valid.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_restored_voter_comes_back_beside_the_leader_that_it_had() {
     let world = World::new();
@@ -73,7 +73,7 @@ async fn a_restored_voter_comes_back_beside_the_leader_that_it_had() {
     assert!(us.read(|log| log.settings().flags().contains_key("later")).1);
 }
 
-/// All that is left are copies of different age.
+/// Only backups of different ages remain.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn copies_of_all_voters_go_on_with_the_latest_of_them() {
     let world = World::new();

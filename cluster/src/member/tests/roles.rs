@@ -1,16 +1,17 @@
-//! What operators may do, and the names that changes are recorded under.
+//! Tests of operator RBAC and of the attribution of changes.
 
 use super::*;
 use crate::fabric::{Identity, Role};
 use ::regions::control_log::{ApprovalId, ApprovalState};
 use ::threat::Timestamp;
 
-/// Proposes as an operator with this name and role; the reason if a node refuses.
+/// Proposes a command as an operator with this name and role. Returns the reason if the node
+/// rejects it.
 async fn propose(world: &World, who: (&str, Role), command: Command) -> Result<Reply, String> {
     let fabric = world.fabric(&Identity::operator_as("acme", who.0, who.1).unwrap());
     let opened = control::ask(&fabric, "eu-1", &ControlRequest::Status { digest: false }, LONG);
     let ControlResponse::Status(status) = opened.await.unwrap() else { panic!("no status") };
-    // Each command is a client of its own.
+    // Each command uses a separate client.
     let nonce = ::threat::entity::hash_bytes(format!("{who:?} {command:?}").as_bytes());
     let client = Client { opened: status.applied, nonce };
     let request = ControlRequest::Propose(Box::new(Request { client, sequence: 1, command }));
@@ -29,12 +30,12 @@ async fn operators_do_what_their_role_lets_them_and_under_their_own_name() {
     let set = |name: &str| Command::SetFlag { name: name.into(), value: Some("1".into()) };
     let refused = propose(&world, ("ann", Role::Analyst), set("x")).await.unwrap_err();
     assert!(refused.contains("flags:write"), "{refused}");
-    // An order for a region is a flag, and not everybody's who may set flags.
+    // A region directive is stored as a flag, but needs the permission for regions.
     let order = ::regions::orders::command("eu", Some(::regions::orders::Order::Drain));
     assert!(propose(&world, ("kit", Role::MlEngineer), order.clone()).await.is_err());
     assert_eq!(propose(&world, ("kim", Role::PlatformOperator), set("x")).await, Ok(Reply::Done));
     assert_eq!(propose(&world, ("joe", Role::ChaosOperator), order).await, Ok(Reply::Done));
-    // Who asks for an approval, and who gives it, is in the certificate, whatever is said.
+    // The requester and approver come from the certificate, not from the command.
     let (id, now) = (ApprovalId(7), Timestamp::from_micros(1));
     let ask = Command::RequestApproval {
         id,

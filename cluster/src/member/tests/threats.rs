@@ -1,4 +1,4 @@
-//! Threats that members share: told, kept, found again after a cut and a restart.
+//! Tests of finding replication between members, across partitions and restarts.
 
 use super::*;
 use crate::consensus::Fatal;
@@ -13,7 +13,7 @@ pub fn storage(path: &Path) -> replication::Storage {
     replication::Storage::open(path, "acme", Fatal::new(|e| panic!("{e}"))).unwrap()
 }
 
-/// A threat of host number `n`.
+/// Returns a finding for host `n`.
 pub fn record(n: u32) -> Record {
     let entity = Entity::Host(Host::parse(&format!("10.{}.{}.{}", n >> 16, n >> 8 & 255, n & 255)));
     let (class, seen) = (ThreatClass::Scan, Timestamp::from_micros(0));
@@ -48,7 +48,7 @@ async fn three(world: &World) -> [Member; 3] {
     [eu, us, ap]
 }
 
-/// Waits until all know so many threats, and the same.
+/// Waits until all members have the same `count` findings.
 async fn alike(members: &[&Member], count: u64) {
     until("all know the same", || {
         let all: Vec<_> = members.iter().map(|m| m.status().threats).collect();
@@ -57,7 +57,7 @@ async fn alike(members: &[&Member], count: u64) {
     .await;
 }
 
-/// Waits until each has compared with both others.
+/// Waits until each member has synced with both others.
 async fn acquainted(members: &[Member; 3]) {
     until("all answer one another", || {
         members.iter().all(|m| {
@@ -78,7 +78,7 @@ async fn what_one_folds_others_know_soon_and_all_keep() {
     eu.replication().fold(records(0..100)).await.unwrap();
     alike(&[eu, us, ap], 100).await;
     assert!(since.elapsed() < Duration::from_secs(2), "{:?}", since.elapsed());
-    // What a person says on another node reaches all.
+    // A triage update on another node reaches all members.
     let id = record(7).id;
     let said = Said { status: Some(Status::Closed), ..Said::default() };
     let said = Said { classification: Some(Some(::threat::Classification::FalsePositive)), ..said };
@@ -95,7 +95,7 @@ async fn what_one_folds_others_know_soon_and_all_keep() {
     assert_eq!(told.status(), Status::Closed);
     alike(&[eu, us, ap], 100).await;
     assert_eq!(us.replication().get(id).unwrap(), *told);
-    // An unknown one is refused with a word, and the list is in order.
+    // An unknown id is rejected, and listings are sorted.
     let ask = ControlRequest::Handle { id: ThreatId(5), said: Box::new(said) };
     let refused = control::ask(&world.operator(), "ap-1", &ask, LONG).await;
     assert!(
@@ -111,7 +111,7 @@ async fn what_one_folds_others_know_soon_and_all_keep() {
     };
     assert_eq!((page.known, page.matching, &*page.node), (100, 40, "us-1"));
     assert!(page.records.is_sorted_by_key(replication::Rank::of));
-    // All of it is there again after an end of all.
+    // Everything survives a restart of all nodes.
     let digest = eu.status().threats.digest;
     for member in members {
         member.shutdown().await.unwrap();
@@ -132,7 +132,7 @@ async fn ten_thousand_differences_on_each_side_of_a_cut_are_repaired_within_two_
     alike(&[eu, us, ap], 5_000).await;
     world.cuts.cut("eu-1", "ap-1");
     world.cuts.cut("us-1", "ap-1");
-    // Neither side waits for the other.
+    // Both sides of the partition accept writes.
     ap.replication().fold(records(100_000..110_000)).await.unwrap();
     eu.replication().fold(records(200_000..210_000)).await.unwrap();
     alike(&[eu, us], 15_000).await;
@@ -169,7 +169,7 @@ async fn a_fold_for_others_returns_when_enough_have_it_on_disk() {
         let status = member.status().threats;
         assert_eq!((status.records, status.unstored), (9_000, 0));
     }
-    // With one of them cut off, one is enough for one and not for two.
+    // With one peer partitioned, a write can reach one peer but not two.
     world.cuts.cut("eu-1", "ap-1");
     let soon = Duration::from_secs(2);
     let one = own.fold_replicated(records(9_000..9_010), &[2, 3], 1, soon).await.unwrap();
@@ -182,8 +182,8 @@ async fn a_fold_for_others_returns_when_enough_have_it_on_disk() {
     assert_eq!(eu.status().threats.records, 9_020);
 }
 
-/// Waits until these know so many threats, and the same. The clock of all goes on by what a floor
-/// moves at least, but not before all have compared, for which there is time in use.
+/// Waits until the members have the same `count` findings. Meanwhile it advances the shared clock
+/// by one floor step after each full round of syncs, as would happen in production.
 async fn collected(world: &World, members: &[&Member], count: u64) {
     let since = Instant::now();
     let mut moved = since;
@@ -203,8 +203,8 @@ async fn collected(world: &World, members: &[&Member], count: u64) {
     }
 }
 
-/// Closed threats go everywhere once they are old, and a node that was away for longer brings none
-/// of them back.
+/// Old closed findings are collected everywhere, and a node that was away for longer resurrects
+/// none.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn closed_threats_are_collected_and_who_was_away_brings_none_back() {
     let mut world = World::new();
@@ -232,7 +232,7 @@ async fn closed_threats_are_collected_and_who_was_away_brings_none_back() {
         assert!(status.collected >= 5 && status.below_floor == 0, "{status:?}");
         assert!(status.floor.is_some() && status.closed_again == 0, "{status:?}");
     }
-    // One is cut off, and learns something there; others close what it knows as open.
+    // An isolated node creates findings, while the others close some that it has as open.
     world.cuts.cut_off(&["ap-1"]);
     ap.replication().fold(records(30..33)).await.unwrap();
     eu.replication().fold(vec![record(23)]).await.unwrap();
@@ -241,7 +241,7 @@ async fn closed_threats_are_collected_and_who_was_away_brings_none_back() {
     assert!(ap.status().threats.floor < eu.status().threats.floor);
     assert_eq!(ap.status().threats.records, 21);
     world.cuts.heal();
-    // It brings them back open, and hears that they were closed.
+    // It reintroduces them as open, and the tombstones close them again.
     alike(&[eu, us, ap], 22).await;
     let closed_again = [eu, us].map(|m| m.status().threats.closed_again);
     assert!(closed_again.iter().sum::<u64>() >= 5, "{closed_again:?}");
@@ -253,7 +253,7 @@ async fn closed_threats_are_collected_and_who_was_away_brings_none_back() {
     let floor = eu.status().threats.floor;
     let gone = |m: &Member| (0..10).all(|n| m.replication().get(record(n).id).is_none());
     assert!(members.iter().all(|m| gone(m) && m.status().threats.floor == floor));
-    // It is so after a restart, too.
+    // The result survives a restart.
     until("all is on the disk", || ap.status().threats.unstored == 0).await;
     let [eu, us, ap] = members;
     ap.shutdown().await.unwrap();
@@ -267,12 +267,12 @@ async fn closed_threats_are_collected_and_who_was_away_brings_none_back() {
 async fn strangers_and_forged_records_are_refused_and_counted() {
     let world = World::new();
     let [eu, us, ap] = three(&world).await;
-    // A node of this cluster's authority that is no member, under a member's id.
+    // A non-member with a valid certificate that claims a member's id.
     let stranger = world.fabric(&Identity::node("acme", "us", "us-9").unwrap());
     stranger.is_node(2);
     let lane = crate::fabric::Lane::Gossip;
     let body = |records: Vec<Record>| {
-        // The first message of the lane: records.
+        // Variant 0 of the gossip request, which pushes records.
         codec::encode_narrow(3, &(0u32, None::<Timestamp>, records)).unwrap()
     };
     let ask = |of: &Arc<Fabric>, body: Vec<u8>| {
@@ -283,7 +283,7 @@ async fn strangers_and_forged_records_are_refused_and_counted() {
     assert!(ask(&stranger, body(records(0..3))).await.is_err());
     assert_eq!((eu.status().threats.records, eu.status().threats.refused), (0, before));
     assert_eq!(eu.status().connections.refused, at_the_door + 1);
-    // A member may say it, and what it forges is left out.
+    // A member may push records, but forged ones are dropped.
     us.shutdown().await.unwrap();
     let member = world.fabric(&Identity::node("acme", "us", "us-1").unwrap());
     member.is_node(2);

@@ -1,4 +1,4 @@
-//! Members within one process, over links that can be cut.
+//! A harness for in-process members on a network that can be partitioned.
 
 use super::cuts::{CutTransport, Cuts};
 use super::*;
@@ -20,13 +20,13 @@ pub struct World {
     pub cuts: Cuts,
     authority: authority::Made,
     folder: tempfile::TempDir,
-    /// What time it is for all, in microseconds.
+    /// The shared wall clock, in microseconds.
     pub wall: Arc<AtomicI64>,
-    /// For how long closed threats are kept.
+    /// The retention of closed findings.
     pub retention: Duration,
-    /// How often a node compares what it has with another one's.
+    /// The range of the anti-entropy interval.
     pub compare_every: (Duration, Duration),
-    /// What members do by themselves, by their names.
+    /// The running services, by member and service name.
     running: std::sync::Mutex<BTreeMap<(String, &'static str), AbortHandle>>,
 }
 
@@ -68,13 +68,13 @@ impl World {
         path
     }
 
-    /// Starts a node; its region is its name's first part.
+    /// Starts a node. Its region is the prefix of its name.
     pub async fn node(&self, name: &str, id: u64, incarnation: u64, seeds: &[&str]) -> Member {
         let storage = storage(&self.path(name));
         self.with(storage, name, id, incarnation, seeds).await
     }
 
-    /// Starts a node whose files are a copy.
+    /// Starts a node whose files were restored from a backup.
     pub async fn restored(&self, name: &str, id: u64, incarnation: u64) -> Member {
         let storage = storage(&self.path(name)).restored(Others::Awaited);
         self.with(storage, name, id, incarnation, &[]).await
@@ -93,7 +93,7 @@ impl World {
         member
     }
 
-    /// Starts the first node, which answers and does nothing by itself.
+    /// Bootstraps the first node without starting its services.
     pub async fn found(&self, name: &str) -> Member {
         self.start(storage(&self.path(name)), name, 1, 1, &[]).await
     }
@@ -137,7 +137,7 @@ impl World {
         Member::start(me, parts, founds).await.unwrap()
     }
 
-    /// Begins what a member does by itself; whatever it did of that before has failed.
+    /// Starts a service, aborting any previous run as if it had crashed.
     pub fn begin(&self, member: &Member, service: Service) {
         let key = (member.me().name.clone(), service.name);
         let task = tokio::spawn(service.begin()).abort_handle();
@@ -146,7 +146,7 @@ impl World {
         }
     }
 
-    /// Joins a new node by all steps of it.
+    /// Reserves an id, starts a new node and waits for its admission.
     pub async fn join(&self, name: &str, seed: &str) -> Member {
         let region = name.split('-').next().unwrap();
         let fabric = self.fabric(&Identity::node("acme", region, name).unwrap());

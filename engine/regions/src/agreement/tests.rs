@@ -14,7 +14,7 @@ fn regions(names: &str) -> BTreeSet<Subject> {
     names.chars().map(|c| region(&c.to_string())).collect()
 }
 
-/// Voters of one letter each, and who says of whom that it is dead, all at one time.
+/// Builds an agreement from simultaneous `(voter, dead)` reports. Each letter is a region.
 fn says(voters: &str, reports: &[(&str, &str)]) -> Agreement {
     let mut agreement = Agreement::new(regions(voters)).unwrap();
     for (voter, dead) in reports {
@@ -32,14 +32,14 @@ fn failed(voters: &str, reports: &[(&str, &str)]) -> BTreeSet<Subject> {
 fn a_majority_of_all_voters_is_needed() {
     assert_eq!(failed("abc", &[("a", "c"), ("b", "c")]), regions("c"));
     assert_eq!(failed("abc", &[("a", "c"), ("b", "")]), regions(""));
-    // Of five, two that report alone are no majority, whatever they say.
+    // Two of five voters are never a majority.
     assert_eq!(failed("abcde", &[("a", "e"), ("b", "e")]), regions(""));
     assert_eq!(failed("abcde", &[("a", "de"), ("b", "de"), ("c", "de")]), regions("de"));
 }
 
 #[test]
 fn one_sick_voter_removes_only_itself() {
-    // It hears nobody: what it says is not counted, even where another is about to be suspected.
+    // `a` is deaf, so its report is ignored even when it would tip the vote against another region.
     assert_eq!(failed("abc", &[("a", "bc"), ("b", ""), ("c", "")]), regions("a"));
     assert_eq!(failed("abc", &[("a", "bc"), ("b", "c"), ("c", "")]), regions("a"));
     assert_eq!(
@@ -50,14 +50,14 @@ fn one_sick_voter_removes_only_itself() {
 
 #[test]
 fn links_that_carry_one_way_only_are_handled() {
-    // Nobody hears a; a hears all and takes nobody for dead.
+    // `a` hears everyone, but no voter hears `a`.
     assert_eq!(failed("abc", &[("a", ""), ("b", "a"), ("c", "a")]), regions("a"));
-    // a hears nobody; all hear a. Its leases lapse, so that it counts as failed.
+    // Everyone hears `a`, but `a` is deaf. Its leases expire, so it counts as failed.
     assert_eq!(failed("abc", &[("a", "bc"), ("b", ""), ("c", "")]), regions("a"));
-    // Only between a and b: c hears both, and none is removed.
+    // Only the link between `a` and `b` is broken. `c` hears both, so neither is evicted.
     assert_eq!(failed("abc", &[("a", "b"), ("b", "a"), ("c", "")]), regions(""));
     assert_eq!(failed("abc", &[("a", ""), ("b", "a"), ("c", "")]), regions(""));
-    // A ring in which each of five hears its neighbours alone: all hear a majority.
+    // A ring of five in which each voter hears only its neighbors, which is still a majority.
     let ring = [("a", "cd"), ("b", "de"), ("c", "ea"), ("d", "ab"), ("e", "bc")];
     assert_eq!(failed("abcde", &ring), regions(""));
 }
@@ -134,8 +134,7 @@ fn subject() -> impl Strategy<Value = Subject> {
 }
 
 proptest! {
-    /// Less than a majority of liars, who say anything at any time: no voter or node that the
-    /// others hear is removed.
+    /// A Byzantine minority cannot evict a voter or node that the other voters hear.
     #[test]
     fn a_minority_of_liars_removes_nobody_else(
         lies in prop::collection::vec(
@@ -157,7 +156,7 @@ proptest! {
         prop_assert!(failed.iter().all(|s| liars.contains(s)), "{:?}", failed);
     }
 
-    /// Whatever is said: who is failed without being deaf was said to be dead by a majority.
+    /// Every failed subject is either deaf or reported dead by a majority.
     #[test]
     fn the_failed_are_deaf_or_agreed_on(
         reports in prop::collection::vec(

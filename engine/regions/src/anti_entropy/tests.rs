@@ -6,23 +6,22 @@ use std::collections::VecDeque;
 use threat::codec;
 use threat::entropy::Rng;
 
-/// What an exchange cost.
+/// The cost of one exchange.
 #[derive(Debug, Default)]
 struct Cost {
-    /// Messages that had to wait for another one, the first included.
+    /// Length of the longest chain of dependent messages.
     hops: usize,
     bytes: usize,
-    /// Bytes of the largest message.
     largest: usize,
 }
 
-/// One exchange that `a` begins, to its end.
+/// Runs one exchange, initiated by `a`, to completion.
 fn exchange(a: &mut ThreatState, b: &mut ThreatState) -> Cost {
     let mut clocks =
         [1, 2].map(|node| HybridClock::new(Replica { node, incarnation: 1 }, Stamp::default()));
     let now = Timestamp::from_micros(0);
     let mut cost = Cost::default();
-    // To whom, after how many hops, what.
+    // (receiver, hop count, message)
     let mut queue = VecDeque::from([(1, 1, begin(a))]);
     while let Some((to, hops, message)) = queue.pop_front() {
         cost.hops = cost.hops.max(hops);
@@ -50,7 +49,7 @@ fn equal_states_say_so_in_one_message() {
 fn what_either_side_lacks_is_repaired_in_three_round_trips() {
     let common = || (0..20_000).map(|n| record(n, 1, 1));
     let only = |from: u32| (from..from + 300).map(|n| record(n, 1, 1));
-    // Both know some that the other does not, and of some each knows another part.
+    // Each side has records that the other lacks, and some shared records differ.
     let mut a = state(common().chain(only(30_000)).chain((0..200).map(|n| record(n, 2, 5))));
     let mut b = state(common().chain(only(40_000)).chain((100..300).map(|n| record(n, 3, 6))));
     let cost = exchange(&mut a, &mut b);
@@ -58,7 +57,7 @@ fn what_either_side_lacks_is_repaired_in_three_round_trips() {
     assert!(a.iter().eq(b.iter()));
     assert_eq!(a.len(), 20_600);
     assert_eq!(a.get(record(150, 1, 1).id).unwrap().verdicts(), 12);
-    // Partitions, buckets, ids, records with questions, answers: two and a half round trips.
+    // Partitions, buckets, hashes, records with requests, requested records: 2.5 round trips.
     assert!(cost.hops <= 6, "{cost:?}");
     assert!(cost.bytes < 1_500_000, "{cost:?}");
 }
@@ -71,7 +70,7 @@ fn more_than_one_exchange_can_hold_is_repaired_step_by_step() {
     while a.digests() != b.digests() {
         exchange(&mut a, &mut b);
         exchanges += 1;
-        // 35 MB of records, two MiB at a time.
+        // 35 MB of records at 2 MiB per exchange.
         assert!(exchanges <= 20, "{} of {}", b.len(), a.len());
     }
     assert_eq!(b.len(), 200_000);
@@ -98,13 +97,13 @@ fn three_nodes_over_a_bad_network_come_to_the_same_state() {
             nodes[who].take(made).unwrap();
             for told in nodes[who].take_changed(8, usize::MAX) {
                 for to in (0..3).filter(|to| *to != who) {
-                    // Lost, sent, or sent twice.
+                    // Drop, deliver or duplicate.
                     for _ in 0..rng.below(3) {
                         wire.push((to, told.clone()));
                     }
                 }
             }
-            // Whatever is on its way arrives at some time, in any order.
+            // Deliver in-flight messages in random order.
             while wire.len() > 20 {
                 let at = rng.below(wire.len());
                 let (to, told) = wire.swap_remove(at);
@@ -123,7 +122,7 @@ fn three_nodes_over_a_bad_network_come_to_the_same_state() {
     }
 }
 
-/// Whatever the records are, no message outgrows a frame of 4 MiB.
+/// No message exceeds the 4 MiB frame limit, regardless of record size.
 #[test]
 fn messages_stay_under_a_frame_even_of_the_largest_records() {
     let large = |n: u32| {
@@ -133,7 +132,7 @@ fn messages_stay_under_a_frame_even_of_the_largest_records() {
         (0..64).for_each(|k| _ = record.count(Count { segment: k, ..record.counts()[0] }));
         record
     };
-    // Small ones make many hashes and questions, large ones much to tell.
+    // Small records inflate the hash and request lists; large ones inflate the payload.
     let small = |from: u32| (from..from + 150_000).map(|n| record(n, 1, 1));
     let mut a = state((0..2_000).map(large).chain(small(200_000)));
     let mut b = state((5_000..7_000).map(large).chain(small(400_000)));
@@ -148,7 +147,7 @@ fn messages_stay_under_a_frame_even_of_the_largest_records() {
     assert_eq!(a.len(), 304_000);
 }
 
-/// A state that is full says so by counting, asks for nothing, and takes what it knows already.
+/// A full replica counts dropped records and requests none, but still updates known findings.
 #[test]
 fn a_full_state_counts_what_it_turns_away_and_keeps_up_with_what_it_knows() {
     let small = Limits { records: 100, ..Limits::default() };
@@ -162,7 +161,7 @@ fn a_full_state_counts_what_it_turns_away_and_keeps_up_with_what_it_knows() {
     assert_eq!((a.len(), b.len()), (100, 300));
     assert!(a.iter().all(|r| r.verdicts() == 2 && b.get(r.id) == Some(r)));
     assert!(a.turned_away() > 1);
-    // The limit of bytes holds as well, with some room left for what people say.
+    // The byte limit also applies, with headroom for triage updates.
     let bytes = a.bytes();
     let mut c = ThreatState::with_limits([1; 32], Limits { bytes, ..Limits::default() });
     a.iter().for_each(|r| assert_eq!(c.take(r.clone()).unwrap(), Taken::New));

@@ -1,4 +1,4 @@
-//! The balance score, and by how much a move changes it without looking at the whole cluster.
+//! The balance score, and its incremental update for a single move.
 
 use super::{Latency, Move};
 use crate::placement::{Placement, Standing};
@@ -6,19 +6,19 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 
-/// The balance of a cluster; each share is from 0 to 1.
+/// The balance of a cluster. Each fraction is between 0 and 1.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Score {
-    /// Share of all demand that has a sound owner.
+    /// Fraction of all demand that has a healthy owner.
     pub served: f64,
-    /// Share of that which is within the latency bound of its home.
+    /// Fraction of the served demand that is within the latency bound of its home.
     pub quick: f64,
-    /// Share of that which lies where it would if all bore the same share of their capacity.
+    /// Fraction of the served demand that would stay in place under equal utilization.
     pub even: f64,
 }
 
 impl Score {
-    /// All in one: their product.
+    /// Returns the product of the three fractions.
     pub fn value(&self) -> f64 {
         self.served * self.quick * self.even
     }
@@ -31,15 +31,15 @@ impl Display for Score {
     }
 }
 
-/// The sums that the score is made of.
+/// The running sums from which the score is computed.
 #[derive(Clone, Debug)]
 pub(super) struct Weights {
     demand: f64,
     served: f64,
     quick: f64,
-    /// What each sound node would bear.
+    /// The fair load of each healthy node.
     fair: BTreeMap<u64, f64>,
-    /// How far all sound nodes are from it, together.
+    /// Total absolute deviation from the fair loads.
     apart: f64,
 }
 
@@ -58,7 +58,7 @@ impl Weights {
         let nodes: Vec<u64> = place.log.nodes().present().keys().copied().collect();
         let nodes: Vec<u64> = nodes.into_iter().filter(|n| sound(place, *n)).collect();
         let capacity: u128 = nodes.iter().map(|n| u128::from(place.capacity(*n))).sum();
-        // Where nothing is known of any capacity, nothing lies where it should.
+        // If no capacity is known, all load counts as misplaced.
         let fill = if capacity > 0 { served / capacity as f64 } else { 0.0 };
         let fair: BTreeMap<_, _> =
             nodes.into_iter().map(|n| (n, fill * place.capacity(n) as f64)).collect();
@@ -75,7 +75,7 @@ impl Weights {
         }
     }
 
-    /// By how much the move would raise the score.
+    /// Returns the score gain of a move.
     pub(super) fn gain(&self, place: &Placement<'_>, latency: &Latency, step: &Move) -> f64 {
         let demand = place.situation.demand(step.workload) as f64;
         let apart = |node: u64, more: f64| {
@@ -92,7 +92,7 @@ impl Weights {
         moved.score().value() - self.score().value()
     }
 
-    /// After the move, which `place` shows already.
+    /// Updates the sums for a move that `placement` already reflects.
     pub(super) fn after(self, place: &Placement<'_>, latency: &Latency, step: &Move) -> Self {
         let quick = self.quick + nearer(place, latency, step);
         let apart = self.fair.iter().map(|(n, fair)| (place.load(*n) as f64 - fair).abs()).sum();
@@ -104,7 +104,7 @@ fn sound(place: &Placement<'_>, node: u64) -> bool {
     place.standing(node) == Standing::Sound
 }
 
-/// How much more demand is within the latency bound after the move.
+/// Returns the change in the demand within the latency bound that a move causes.
 fn nearer(place: &Placement<'_>, latency: &Latency, step: &Move) -> f64 {
     let Some(workload) = place.log.workloads().all().get(&step.workload) else { return 0.0 };
     let quick = |node| {

@@ -6,7 +6,7 @@ use proptest::prelude::*;
 
 const REGIONS: [&str; 3] = ["a", "b", "c"];
 
-/// Round trips of 40 ms between a and b, 200 ms to c; 100 ms is the bound.
+/// Round trips take 40 ms between `a` and `b` and 200 ms to `c`. The bound is 100 ms.
 fn latency() -> Latency {
     let mut between = BTreeMap::new();
     for (x, y, ms) in [("a", "b", 40), ("a", "c", 200), ("b", "c", 200)] {
@@ -16,7 +16,8 @@ fn latency() -> Latency {
     Latency { between, bound: Duration::from_millis(100) }
 }
 
-/// Nodes `1..=nodes`, in turn in a, b and c, of capacity 100; workloads with home, owner, demand.
+/// Builds nodes `1..=nodes` of capacity 100, assigned round-robin to `a`, `b` and `c`. Workloads
+/// are `(home, owner, demand)`.
 fn cluster(nodes: u64, workloads: &[(usize, u64, u64)]) -> (Bench, Situation) {
     let all: Vec<_> = (1..=nodes).map(|n| (n, REGIONS[(n as usize - 1) % 3])).collect();
     let mut bench = Bench::of(&all);
@@ -36,7 +37,7 @@ fn balance(bench: &Bench, situation: &Situation) -> Round {
 
 #[test]
 fn the_score_is_what_its_formula_says() {
-    // Of 100, 60 are far away at node 3; fair would be a third each.
+    // 60 of 100 units are out of bounds on node 3. The fair load is a third per node.
     let (bench, situation) = cluster(3, &[(0, 1, 40), (1, 3, 60)]);
     let found = score(&bench.log, &situation, &latency());
     let third = 100.0 / 3.0;
@@ -44,7 +45,7 @@ fn the_score_is_what_its_formula_says() {
     assert_eq!((found.served, found.quick), (1.0, 0.4));
     assert!((found.even - (1.0 - apart / 200.0)).abs() < 1e-12);
     assert!((found.value() - 0.4 * found.even).abs() < 1e-12);
-    // Nobody serves what a failed node has, and nothing is to be wished for where nothing is.
+    // A failed node's demand is unserved, and an empty cluster scores 1.
     let failed = [Subject::Node(3)].into();
     let found = score(&bench.log, &Situation { failed, ..situation }, &latency());
     assert_eq!((found.served, found.quick), (0.4, 1.0));
@@ -77,22 +78,22 @@ fn what_just_moved_stays() {
 
 #[test]
 fn it_leaves_home_only_from_a_full_node_and_not_too_far() {
-    // Node 1 is the only one of a, and full but not too full.
+    // Node 1, the only node in `a`, is exactly at capacity.
     let (bench, mut situation) = cluster(3, &[(0, 1, 50), (0, 1, 50)]);
     assert_eq!(balance(&bench, &situation).moves, []);
     situation.demand.insert(0, 60);
     assert_eq!(balance(&bench, &situation).moves[0].to, 2);
-    // From b the failover region is c, which is too far.
+    // The failover region of `b` is `c`, which is out of bounds.
     let (bench, situation) = cluster(3, &[(1, 2, 60), (1, 2, 60)]);
     assert_eq!(balance(&bench, &situation).moves, []);
-    // One that is away and too far goes home.
+    // A workload that is out of bounds moves home.
     let (bench, situation) = cluster(3, &[(1, 3, 60)]);
     assert_eq!(balance(&bench, &situation).moves[0].to, 2);
 }
 
 #[test]
 fn a_skewed_cluster_gets_even_in_few_rounds_and_moves() {
-    // Twelve nodes; in each region one node has all of its region's twenty workloads.
+    // Twelve nodes. In each region, one node owns all twenty workloads.
     let workloads: Vec<_> =
         (0..60).map(|n| (n % 3, n as u64 % 3 + 1, 5 + (n as u64 * 7) % 6)).collect();
     let (mut bench, situation) = cluster(12, &workloads);
@@ -113,10 +114,10 @@ fn a_skewed_cluster_gets_even_in_few_rounds_and_moves() {
     let most = loads.iter().copied().max().unwrap() as f64 / mean;
     let after = score(&bench.log, &situation, &latency());
     println!("{before} to {after} in {rounds} rounds, {moves} moves; fullest {most:.2} of mean");
-    // Of each region three quarters have to move, and c has 1.13 times the mean to bear by itself.
+    // Three quarters of each region's workloads must move, and `c` has 1.13 times the mean load.
     assert!(moves <= 45 && rounds <= 6 && most < 1.2 && after.value() > 0.94);
-    // A node that is added gets something, and little moves. It gets less than its share: its
-    // region bears less than the mean, which is what the score measures by.
+    // A new node receives work with few moves. It gets less than its share, because its region is
+    // below the cluster mean that the score uses.
     bench.run(Command::JoinNode {
         node: 13,
         name: "n13".into(),
@@ -176,7 +177,7 @@ proptest! {
         prop_assert!(round.moves.is_empty() || last.value() - round.before.value() > 0.0049);
     }
 
-    /// Failover and the balancer want the same: in turn they come to rest.
+    /// Alternating failover and balancing reaches a fixed point.
     #[test]
     fn balancer_and_failover_do_not_undo_each_other(cluster in any_cluster()) {
         let (mut bench, situation) = cluster;

@@ -1,7 +1,7 @@
-//! Who may sign in: people with their roles, and what proves who somebody is.
+//! Users, their roles and their access tokens.
 //!
-//! A proof is a secret of 32 random bytes, of which only the hash is here: whoever reads this state
-//! can sign in as nobody. A link is used once, for a session.
+//! A token is a secret of 32 random bytes. Only its hash is stored, so reading this state does not
+//! allow impersonation. A sign-in link is a single-use token that is exchanged for a session.
 
 use super::limits::{KEY_PASSES, LINKS, PASSWORD_BYTES, PEOPLE, SESSIONS};
 use super::reply::{Answer, Noun, Refusal, Reply, check_name, check_room, check_size, unknown};
@@ -11,19 +11,18 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use threat::{Text, Timestamp};
 
-/// BLAKE3 of a secret.
+/// The BLAKE3 hash of a token's secret.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct PassId(pub [u8; 32]);
 
 impl PassId {
-    /// The one of a secret.
     pub fn of(secret: &[u8]) -> Self {
         Self(*blake3::hash(secret).as_bytes())
     }
 }
 
 impl fmt::Display for PassId {
-    /// Its first twelve digits, as people name it.
+    /// Writes the first twelve hex digits, the short form that users see.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         self.0[..6].iter().try_for_each(|byte| write!(f, "{byte:02x}"))
     }
@@ -35,62 +34,56 @@ impl fmt::Debug for PassId {
     }
 }
 
-/// What a proof is for.
+/// The type of an access token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Lets a person in once.
+    /// A single-use sign-in link.
     Link,
-    /// A browser of a person.
+    /// A user's browser session.
     Session,
-    /// A program.
+    /// An API key.
     Key,
 }
 
-/// What the holder of a secret is.
+/// The identity and role that a token's secret grants.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pass {
-    /// What it is for.
     pub kind: Kind,
-    /// Whose it is: a person, or what a program is called.
+    /// The user name, or the name of the API key.
     pub name: Text,
-    /// What it may do. Of a session the person's role counts, as it is now.
+    /// The granted role. Sessions use the user's current role instead.
     pub role: Role,
-    /// Who gave it.
+    /// The issuer.
     pub by: Text,
-    /// Since when.
     pub since: Timestamp,
-    /// When it ends.
     pub until: Timestamp,
 }
 
-/// Somebody who signs in.
+/// A user account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Person {
-    /// What they may do.
     pub role: Role,
-    /// Whether they are kept out.
+    /// Whether sign-in is blocked.
     pub locked: bool,
-    /// A hash of their password, if they have one, with how it was made.
+    /// The password hash with its parameters, if a password is set.
     pub password: Option<Text>,
-    /// Since when they are known.
+    /// The creation time.
     pub since: Timestamp,
 }
 
-/// Somebody who has shown who they are.
+/// An authenticated caller.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Caller {
-    /// Their name.
     pub name: Text,
-    /// What they may do.
     pub role: Role,
-    /// By what they are known; nothing for a token of an issuer, which is not kept here.
+    /// The type of token presented, or `None` for an OIDC token, which is not stored here.
     pub kind: Option<Kind>,
-    /// The regions in which they may change something; none for all.
+    /// The regions in which the caller may make changes. Empty means all.
     pub regions: BTreeSet<Text>,
 }
 
-/// People and programs that may use the API.
+/// The users and tokens that may access the API.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Access {
     people: BTreeMap<Text, Person>,
@@ -98,17 +91,15 @@ pub struct Access {
 }
 
 impl Access {
-    /// All people, by name.
     pub const fn people(&self) -> &BTreeMap<Text, Person> {
         &self.people
     }
 
-    /// All links, sessions and keys.
     pub const fn passes(&self) -> &BTreeMap<PassId, Pass> {
         &self.passes
     }
 
-    /// The same for others to read, who have no use for hashes of passwords.
+    /// Returns a copy with the password hashes redacted.
     #[must_use]
     pub fn without_passwords(&self) -> Self {
         let mut access = self.clone();
@@ -118,8 +109,8 @@ impl Access {
         access
     }
 
-    /// Who holds a session or a key; nobody if it has ended, or if the person is locked. A link
-    /// proves nothing but that it may be used once. To which regions they are limited is elsewhere.
+    /// Authenticates a session or API key. Returns `None` for an expired token, a locked user or a
+    /// sign-in link. The result has no region scope; the control log adds it.
     pub(super) fn caller(&self, id: &PassId, now: Timestamp) -> Option<Caller> {
         let pass = self.passes.get(id).filter(|pass| now < pass.until)?;
         let role = match pass.kind {
@@ -131,7 +122,7 @@ impl Access {
         Some(Caller { name, role, kind: Some(pass.kind), regions })
     }
 
-    /// Makes a person known, or changes what they may do.
+    /// Creates a user, or updates their role and lock.
     pub(super) fn put(&mut self, name: &Text, role: Role, locked: bool, now: Timestamp) -> Answer {
         check_name(Noun::Person, name)?;
         if let Some(person) = self.people.get_mut(name) {
@@ -145,14 +136,14 @@ impl Access {
         Ok(Reply::Done)
     }
 
-    /// Forgets a person, with their links and sessions. Keys of programs stay.
+    /// Removes a user with their links and sessions. API keys remain.
     pub(super) fn remove(&mut self, name: &Text) -> Answer {
         self.people.remove(name).ok_or_else(|| unknown(Noun::Person, name))?;
         self.passes.retain(|_, pass| pass.kind == Kind::Key || pass.name != *name);
         Ok(Reply::Done)
     }
 
-    /// Gives a person another password, which ends their other sessions.
+    /// Sets a user's password and revokes all their sessions except `keep`.
     pub(super) fn password(&mut self, name: &Text, hash: &Text, keep: Option<PassId>) -> Answer {
         check_size(Noun::Password, hash.len(), PASSWORD_BYTES)?;
         let person = self.people.get_mut(name).ok_or_else(|| unknown(Noun::Person, name))?;
@@ -163,7 +154,7 @@ impl Access {
         Ok(Reply::Done)
     }
 
-    /// Makes a proof count. Those that have ended by then make room.
+    /// Adds a token and prunes the expired ones.
     pub(super) fn add(&mut self, id: PassId, pass: &Pass) -> Answer {
         check_name(Noun::Pass, &pass.name)?;
         check_size(Noun::Pass, pass.by.len(), super::limits::NAME_BYTES)?;
@@ -189,7 +180,7 @@ impl Access {
         Ok(Reply::Done)
     }
 
-    /// Ends the oldest session of a person who has as many as may be.
+    /// Revokes a user's oldest sessions to make room for one more.
     fn make_room(&mut self, name: &Text) {
         let own = |(_, pass): &(&PassId, &Pass)| pass.kind == Kind::Session && pass.name == *name;
         let mut own: Vec<_> =
@@ -200,7 +191,7 @@ impl Access {
         }
     }
 
-    /// Uses a link up for a session of its person, who is known from then on.
+    /// Redeems a sign-in link for a session, creating the user if necessary.
     pub(super) fn exchange(
         &mut self,
         link: PassId,
@@ -212,7 +203,7 @@ impl Access {
         let Some(Pass { name, role, by, .. }) = open.cloned() else {
             return Err(Refusal::LinkUsed);
         };
-        // Nothing is changed by what is refused.
+        // Validate first: a rejected command must not change the state.
         if until <= now {
             return Err(Refusal::AlreadyExpired);
         }
@@ -224,12 +215,12 @@ impl Access {
         }
         let new = Pass { kind: Kind::Session, name, role, by, since: now, until };
         self.add(session, &new)?;
-        // Others for the same person may lie in a log: nobody needs them any more.
+        // Revoke the user's other links too: they are unneeded and may have been logged.
         self.passes.retain(|_, pass| pass.kind != Kind::Link || pass.name != new.name);
         Ok(Reply::Done)
     }
 
-    /// Ends a link, a session or a key.
+    /// Revokes a link, session or API key.
     pub(super) fn end(&mut self, id: PassId) -> Answer {
         let was = self.passes.remove(&id).is_some();
         Ok(if was { Reply::Done } else { Reply::Unchanged })

@@ -1,4 +1,4 @@
-//! Who is let in, and what is noted of them.
+//! Tests of authentication and the audit log.
 
 use super::access::{Kind, Pass, PassId};
 use super::audit::Entry;
@@ -27,7 +27,7 @@ fn exchange(link: &[u8], session: &[u8], now: i64) -> Command {
     Command::UseLink { link, session, now: at(now), until: at(now + 100) }
 }
 
-/// Somebody who came in by a link.
+/// Returns a log in which `bob` has signed in through a link.
 fn with_bob() -> ControlLog {
     let mut log = ControlLog::default();
     assert_eq!(run(&mut log, add(Kind::Link, "bob", b"link", 10)), Reply::Done);
@@ -67,7 +67,7 @@ fn what_changes_for_a_person_changes_for_their_sessions_at_once() {
     assert!(run(&mut log, exchange(b"again", b"new", 4)).refusal().is_some(), "locked is locked");
     run(&mut log, put(Role::Admin, false));
     assert_eq!(role(&log), Some(Role::Admin));
-    // A new password ends all sessions but the one that set it.
+    // A password change revokes all sessions except the one that made it.
     run(&mut log, exchange(b"again", b"new", 4));
     let (name, keep) = ("bob".into(), Some(PassId::of(b"new")));
     run(&mut log, Command::SetPassword { name, hash: "hash".into(), keep });
@@ -112,7 +112,7 @@ fn who_is_limited_to_regions_stays_so_whatever_else_changes() {
     run(&mut log, add(Kind::Link, "bob", b"link", "us"));
     run(&mut log, exchange(b"link", b"browser", 2));
     assert_eq!((&*regions(&log, b"key"), &*regions(&log, b"browser")), ("eu", "us"));
-    // Nodes of the release before know no limits, and keep them.
+    // `PutPerson`, which older nodes send, has no region scope and must preserve the existing one.
     let (name, role) = (Text::from("bob"), Role::Admin);
     run(&mut log, Command::PutPerson { name: name.clone(), role, locked: true, now: at(3) });
     let put = |regions: &[&str]| Command::PutPersonIn {
@@ -128,7 +128,7 @@ fn who_is_limited_to_regions_stays_so_whatever_else_changes() {
     run(&mut log, Command::PutPerson { name: name.clone(), role, locked: false, now: at(3) });
     assert_eq!(regions(&log, b"browser"), "eu us");
 
-    // A snapshot has a format that the release before reads as soon as nobody is limited.
+    // Once no scopes remain, snapshots return to the format that older releases read.
     let bytes = log.encode().unwrap();
     assert_eq!((bytes[0], ControlLog::decode(&bytes).unwrap()), (LIMITED, log.clone()));
     run(&mut log, put(&[]));

@@ -1,8 +1,7 @@
-//! Approvals by operators: how many are needed, and until when.
+//! Operator approvals, each with a quorum and a deadline.
 //!
-//! Time is what the proposing node put into the command. Once a command has expired an approval, it
-//! stays expired, whatever a slower clock says later; a clock that is ahead expires only the
-//! approvals that it touches.
+//! The time comes from the proposing node's command. Expiry is final, even if a later command comes
+//! from a slower clock. A fast clock expires only the approvals that its commands touch.
 
 use super::limits::{APPROVALS, QUORUM, SUBJECT_BYTES};
 use super::reply::{Answer, Noun, Refusal, Reply, check_name, check_size, short, unknown};
@@ -10,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::{Text, Timestamp};
 
-/// Drawn at random by who asks.
+/// The id of an approval, chosen at random by the requester.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -22,36 +21,32 @@ impl std::fmt::Display for ApprovalId {
     }
 }
 
-/// Where an approval stands.
+/// The state of an approval.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ApprovalState {
-    /// Waits for this many more.
+    /// Still waiting for approvers.
     Open {
-        /// Approvers that are missing.
+        /// Number of approvals still needed.
         missing: u8,
     },
-    /// Enough have approved in time.
+    /// The quorum approved before the deadline.
     Granted,
-    /// Somebody said no.
+    /// A user rejected the request.
     Denied,
-    /// Its time was over first.
+    /// The deadline passed before a decision.
     Expired,
 }
 
-/// An approval.
+/// A request for approval and its progress.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approval {
-    /// What it is for.
+    /// A description of the action to approve.
     pub subject: Text,
-    /// Who requested it.
     pub requester: Text,
-    /// How many have to approve.
+    /// Number of approvers required.
     pub quorum: u8,
-    /// From when on it is too late.
     pub expires: Timestamp,
-    /// Who approved.
     pub approvers: BTreeSet<Text>,
-    /// Where it stands.
     pub state: ApprovalState,
     /// The log index of the request.
     pub asked: u64,
@@ -62,7 +57,7 @@ impl Approval {
         matches!(self.state, ApprovalState::Open { .. })
     }
 
-    /// Ends it if its time is over; whether that ended it.
+    /// Expires the approval if it is open and overdue. Returns whether the state changed.
     fn see(&mut self, now: Timestamp) -> bool {
         let over = self.is_open() && now >= self.expires;
         if over {
@@ -72,17 +67,16 @@ impl Approval {
     }
 }
 
-/// All approvals.
+/// All approvals, by id.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Approvals(BTreeMap<ApprovalId, Approval>);
 
 impl Approvals {
-    /// By id.
     pub const fn all(&self) -> &BTreeMap<ApprovalId, Approval> {
         &self.0
     }
 
-    /// `new` is open and has no approvers.
+    /// Adds `new`, which must be open and have no approvers.
     pub(super) fn request(&mut self, id: ApprovalId, new: Approval, now: Timestamp) -> Answer {
         check_name(Noun::Person, &new.requester)?;
         check_size(Noun::Subject, new.subject.len(), SUBJECT_BYTES)?;
@@ -104,7 +98,7 @@ impl Approvals {
         Ok(Reply::Approval(state))
     }
 
-    /// Forgets the oldest one that is closed; those whose time is over are.
+    /// Evicts the oldest approval that is closed or overdue.
     fn make_room(&mut self, now: Timestamp) -> Result<(), Refusal> {
         let closed = self.0.iter().filter(|(_, a)| !a.is_open() || now >= a.expires);
         let oldest = closed.min_by_key(|(id, a)| (a.asked, **id)).map(|(id, _)| *id);
@@ -122,7 +116,7 @@ impl Approvals {
     ) -> Answer {
         check_name(Noun::Person, person)?;
         let approval = self.0.get_mut(&id).ok_or_else(|| unknown(Noun::Approval, id))?;
-        // Too late is an answer the first time, since it changes the state, and a refusal later.
+        // The first late decision changes the state, so it gets a reply. Later ones are rejected.
         if approval.see(now) || (approve && approval.approvers.contains(person)) {
             return Ok(Reply::Approval(approval.state));
         }

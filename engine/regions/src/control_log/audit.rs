@@ -1,7 +1,7 @@
-//! What people and programs changed, each entry bound to all before it by a chain of hashes: who
-//! changes one has to change all after it, and the hash that others have noted does not fit.
+//! The tamper-evident audit log. Entries form a hash chain, so altering one changes every later
+//! hash and contradicts the hashes recorded elsewhere.
 //!
-//! The latest entries are here. Nodes keep the older ones in files.
+//! Only the latest entries are held here. Nodes archive older ones in files.
 
 use super::limits::{AUDIT, AUDIT_BYTES};
 use super::reply::{Answer, Noun, Refusal, Reply, check_name, check_size};
@@ -9,25 +9,25 @@ use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use threat::{Text, Timestamp};
 
-/// The hash of an entry and of all before it; 32 zeros before the first.
+/// The hash of an entry and all its predecessors. The chain starts with 32 zero bytes.
 pub type Link = [u8; 32];
 
-/// Something that was done, or that was tried.
+/// A record of a performed or attempted action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Entry {
-    /// When, by the clock of the node that was asked.
+    /// The time on the node that served the request.
     pub at: Timestamp,
-    /// Who.
+    /// The user or API key that acted.
     pub who: Text,
-    /// What: a method and a path, or a command.
+    /// An HTTP method and path, or a command.
     pub what: Text,
-    /// To what, and how.
+    /// The target and parameters of the action.
     pub detail: Text,
 }
 
 impl Entry {
-    /// The hash that follows `before`: BLAKE3 of `before`, the microseconds of the time as eight
-    /// bytes, and each text after its length as four bytes, the lowest first.
+    /// Returns the chain hash of this entry: BLAKE3 of `before`, the time in microseconds (8 bytes)
+    /// and each text prefixed by its length (4 bytes). Integers are little-endian.
     pub fn follows(&self, before: &Link) -> Link {
         let mut hasher = blake3::Hasher::new();
         hasher.update(before).update(&self.at.micros().to_le_bytes());
@@ -38,19 +38,19 @@ impl Entry {
     }
 }
 
-/// The latest entries, in their order.
+/// The latest audit entries, oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Audit {
-    /// How many came before those that are here.
+    /// Number of evicted entries.
     gone: u64,
-    /// The hash of the last of those.
+    /// The hash of the last evicted entry.
     before: Link,
     entries: VecDeque<(Entry, Link)>,
 }
 
 impl Audit {
-    /// The entries after the first so many, each with its number, from 1 on, and its hash; and the
-    /// hash before them. What is not here any more is left out.
+    /// Returns the entries after entry `number`, each with its 1-based number and its hash, along
+    /// with the hash that precedes them. Evicted entries are skipped.
     pub fn after(&self, number: u64) -> (Link, impl Iterator<Item = (u64, &Entry, &Link)>) {
         let skipped = number.saturating_sub(self.gone).min(self.entries.len() as u64) as usize;
         let last = skipped.checked_sub(1).and_then(|last| self.entries.get(last));
@@ -59,7 +59,7 @@ impl Audit {
         (before, numbered.map(|((entry, link), number)| (number, entry, link)))
     }
 
-    /// How many there ever were.
+    /// Returns the total number of entries, including evicted ones.
     pub fn count(&self) -> u64 {
         self.gone + self.entries.len() as u64
     }

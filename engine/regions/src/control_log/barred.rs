@@ -1,4 +1,4 @@
-//! Whose certificates count for nothing, though they are valid by date.
+//! Certificate revocation by name.
 
 use super::limits::BARRED;
 use super::reply::{Answer, Noun, Reply, check_name, check_room};
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use threat::Text;
 
-/// Barred names: nodes accept none of their certificates until the bar is removed.
+/// The names whose certificates nodes reject, even if unexpired, until the bar is lifted.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Barred {
     nodes: BTreeSet<Text>,
@@ -14,12 +14,11 @@ pub struct Barred {
 }
 
 impl Barred {
-    /// Names of nodes, whether they are present or not.
+    /// Returns the barred node names, which need not be members.
     pub const fn nodes(&self) -> &BTreeSet<Text> {
         &self.nodes
     }
 
-    /// Names of operators.
     pub const fn operators(&self) -> &BTreeSet<Text> {
         &self.operators
     }

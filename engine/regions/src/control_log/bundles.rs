@@ -1,5 +1,5 @@
-//! The way of an ensemble bundle: registered, in shadow, ready on nodes, in its canary region,
-//! active; and back.
+//! The lifecycle of a model bundle: registered, shadow, ready on nodes, canary, active, and
+//! rollback.
 
 use super::command::Hash;
 use super::limits::{BUNDLES, EVIDENCE_BYTES, FORMER_BUNDLES};
@@ -11,39 +11,38 @@ use std::collections::BTreeMap;
 use threat::Text;
 use threat::mutants::{Mutant, is_live};
 
-/// Where a bundle is on its way.
+/// The rollout stage of a bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Stage {
-    /// Known, not used.
+    /// Registered but not in use.
     Registered,
-    /// Nodes score with it, without effect.
+    /// Nodes score events with it, but the results have no effect.
     Shadow,
-    /// This region uses it.
+    /// In use in this region only.
     Canary(Text),
-    /// All regions use it.
+    /// In use in all regions.
     Active,
-    /// It was active; another one took its place.
+    /// Previously active, then superseded.
     Former,
-    /// It was taken back.
     RolledBack,
 }
 
-/// A bundle.
+/// The rollout record of a model bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundle {
-    /// Of its bytes.
+    /// The content hash.
     pub hash: Hash,
-    /// Where it is.
     pub stage: Stage,
-    /// Nodes that have it ready, with what their test gave.
+    /// The nodes that have loaded the bundle, with their self-test results.
     pub ready: BTreeMap<u64, Text>,
-    /// The steps that it took, each at a log index and with its evidence. A stage appears once,
-    /// with the last time, so that going to and fro adds nothing.
+    /// The stage history as `(log index, stage, evidence)`. Only the latest visit to each stage is
+    /// retained, which bounds the list.
     pub steps: Vec<(u64, Stage, Text)>,
 }
 
 impl Bundle {
-    /// The log index of its last step: what was measured before it says nothing of this stage.
+    /// Returns the log index of the last stage change. Earlier measurements do not apply to the
+    /// current stage.
     pub fn since(&self) -> u64 {
         self.steps.last().map_or(0, |(index, ..)| *index)
     }
@@ -56,47 +55,47 @@ impl Bundle {
     }
 }
 
-/// All bundles.
+/// All bundles, by version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundles {
     all: BTreeMap<u64, Bundle>,
-    /// The last version given out.
+    /// The most recently assigned version.
     newest: u64,
     active: Option<u64>,
-    /// Active before, the last one at the end.
+    /// Previously active versions, most recent last.
     former: Vec<u64>,
-    /// Of the last activation or rollback.
+    /// The epoch of the last activation or rollback.
     epoch: u64,
 }
 
 impl Bundles {
-    /// By version.
     pub const fn all(&self) -> &BTreeMap<u64, Bundle> {
         &self.all
     }
 
-    /// The one that all regions use.
+    /// Returns the version that is active in all regions.
     pub const fn active(&self) -> Option<u64> {
         self.active
     }
 
-    /// The one that takes its place when it is taken back.
+    /// Returns the version that a rollback of the active bundle would restore.
     pub fn former(&self) -> Option<u64> {
         self.former.last().copied()
     }
 
-    /// Since when; 0 before the first one.
+    /// Returns the epoch of the last activation or rollback, or 0 if there was none.
     pub const fn epoch(&self) -> u64 {
         self.epoch
     }
 
-    /// The one that a region uses: the one that is tried there, or the active one.
+    /// Returns the version that a region uses: its canary if it has one, otherwise the active
+    /// version.
     pub fn used_in(&self, region: &str) -> Option<u64> {
         let here = |b: &Bundle| matches!(&b.stage, Stage::Canary(r) if r == region);
         self.all.iter().find(|(_, b)| here(b)).map(|(v, _)| *v).or(self.active)
     }
 
-    /// A bundle that is tried in the region.
+    /// Returns the region's canary version.
     pub(super) fn canary_in(&self, region: &Text) -> Option<u64> {
         self.all.iter().find(|(_, b)| b.stage == Stage::Canary(region.clone())).map(|(v, _)| *v)
     }
@@ -223,7 +222,7 @@ impl Bundles {
             }
             Stage::Active => {
                 let back = Text::from(format!("bundle {version} was taken back"));
-                // Without a former one nodes use what they learnt themselves.
+                // Without a previous bundle, nodes fall back to their locally trained models.
                 self.active = self.former.pop();
                 if let Some(before) = self.active {
                     self.get(before)?.step(index, Stage::Active, &back);
@@ -237,7 +236,7 @@ impl Bundles {
         }
     }
 
-    /// Whether nobody uses a bundle, and no rollback leads to it.
+    /// Returns whether a bundle is neither in use nor a rollback target.
     pub fn is_spare(&self, version: u64) -> bool {
         let is_used =
             |it: &Bundle| matches!(it.stage, Stage::Shadow | Stage::Canary(_) | Stage::Active);
@@ -254,7 +253,7 @@ impl Bundles {
         Ok(Reply::Done)
     }
 
-    /// A node that left is ready with nothing.
+    /// Clears the readiness of a departed node.
     pub(super) fn node_left(&mut self, node: u64) {
         for bundle in self.all.values_mut() {
             bundle.ready.remove(&node);

@@ -1,5 +1,5 @@
-//! The last reply to each client, so that a retried command is applied once (Ongaro, "Consensus:
-//! bridging theory and practice", 2014, section 6.3).
+//! A per-client reply cache that makes retried commands idempotent (Ongaro, "Consensus: bridging
+//! theory and practice", 2014, section 6.3).
 
 use super::command::Client;
 use super::limits::{CLIENTS, REPLIES_PER_CLIENT};
@@ -11,17 +11,17 @@ use threat::mutants::{Mutant, is_live};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Told {
     replies: BTreeMap<u64, Reply>,
-    /// This sequence and those below are forgotten.
+    /// Replies up to and including this sequence number have been evicted.
     forgotten: Option<u64>,
-    /// The log index of its last new request.
+    /// The log index of the client's last new request.
     last: u64,
 }
 
-/// Replies by client.
+/// Cached replies by client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Clients {
     all: BTreeMap<Client, Told>,
-    /// The greatest `opened` of the clients that were forgotten.
+    /// The greatest `opened` index of any evicted client.
     forgotten: Option<u64>,
 }
 
@@ -30,7 +30,8 @@ impl Clients {
         self.all.len()
     }
 
-    /// The reply of an earlier time, or that the request must not be done. `None` if it is new.
+    /// Returns the cached reply, or a rejection if the request cannot be applied safely. Returns
+    /// `None` for a new request.
     pub(super) fn recall(&self, index: u64, client: Client, sequence: u64) -> Option<Reply> {
         if is_live(Mutant::RetryDoneTwice) {
             return None;

@@ -1,6 +1,5 @@
-//! The commands of the control log. A new replicated command is a new variant of [`Command`], at
-//! the end: variants are stored by their number. [`Command::feature`] declares which releases
-//! understand it.
+//! Control log commands. Variants of [`Command`] are encoded by position, so new ones go at the
+//! end. [`Command::feature`] declares which releases understand each one.
 
 use super::access::{Pass, PassId};
 use super::approvals::ApprovalId;
@@ -13,364 +12,303 @@ use std::collections::BTreeSet;
 use threat::exception::{Exception, ExceptionId};
 use threat::{Text, Timestamp};
 
-/// BLAKE3 of a content that lies elsewhere.
+/// The BLAKE3 hash of content that is stored elsewhere.
 pub type Hash = [u8; 32];
 
-/// A client of the control log. Its replies are remembered, so that a retry is not done twice.
+/// The identity of a control log client. Replies are cached per client, so a retry is applied only
+/// once.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Client {
-    /// An applied index that it had seen when it started. When clients are forgotten, all that are
-    /// as old are refused if they are not known: one that was forgotten can never be taken for new.
+    /// An applied index that the client had seen when it started. After an eviction, unknown
+    /// clients that are at least as old are rejected, so an evicted client is never mistaken for a
+    /// new one.
     pub opened: u64,
-    /// Drawn at random, so that two that start at one index differ.
+    /// A random value that distinguishes clients opened at the same index.
     pub nonce: u64,
 }
 
-/// A command with what makes a retry safe.
+/// A command with its idempotency key.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Request {
-    /// The client that sends it.
     pub client: Client,
-    /// Grows with each new command of the client; a retry repeats it.
+    /// Increases with each new command of the client. A retry reuses it.
     pub sequence: u64,
-    /// The command.
     pub command: Command,
 }
 
-/// A command of the control log. `evidence` is text for people, within its limit.
+/// A control log command.
+///
+/// Fields named `expected*` make a command a compare-and-swap: it is rejected if the state differs.
+/// `now` is the proposing node's time, and `evidence` is size-limited text for operators.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Command {
-    /// Makes a region known.
+    /// Adds a region.
     AddRegion {
-        /// Its name.
         region: Text,
     },
-    /// Forgets a region without nodes and workloads.
+    /// Removes a region that has no nodes or workloads.
     RemoveRegion {
-        /// Its name.
         region: Text,
     },
-    /// A node asks to be one of the cluster, or is back after a restart.
+    /// Adds a node, or updates it after a restart. A new node needs a unique name and an id that
+    /// was never used.
     JoinNode {
-        /// Its id, never used before, or its own.
         node: u64,
-        /// Its name, unique.
         name: Text,
-        /// Its region, which is known.
+        /// Must already exist.
         region: Text,
-        /// Where it listens.
+        /// The listen address.
         address: Text,
-        /// How often its state was opened.
+        /// Increases each time the node opens its state.
         incarnation: u64,
     },
-    /// A node that joined may own workloads from now on.
+    /// Allows a joined node to own workloads.
     AdmitNode {
-        /// Its id.
         node: u64,
     },
-    /// A node leaves for good. It must own nothing.
+    /// Removes a node permanently. It must not own any workloads.
     LeaveNode {
-        /// Its id.
         node: u64,
     },
-    /// Makes a workload of shards that no other has.
+    /// Creates a workload from shards that no other workload contains.
     DefineWorkload {
-        /// Its number.
         workload: u32,
-        /// Its shards, at least one.
+        /// Must not be empty.
         shards: BTreeSet<u32>,
-        /// Where it is owned.
         home: Text,
-        /// Where it goes when its home fails.
         failover: Text,
     },
-    /// Changes the regions of a workload; its owner stays until the next assignment.
+    /// Changes a workload's regions. The owner remains until the next assignment.
     PlaceWorkload {
-        /// Its number.
         workload: u32,
-        /// Where it is owned.
         home: Text,
-        /// Where it goes when its home fails.
         failover: Text,
     },
-    /// Gives a workload to an admitted node of one of its regions, or to nobody, under a new epoch.
+    /// Assigns a workload, under a new epoch, to an admitted node in one of its regions.
     AssignWorkload {
-        /// Its number.
         workload: u32,
-        /// Who owns it from now on.
+        /// `None` leaves the workload unowned.
         owner: Option<u64>,
-        /// Its epoch as the caller knows it; refused when it is another.
         expected_epoch: u64,
     },
-    /// Removes a workload that nobody owns.
+    /// Removes an unowned workload.
     RemoveWorkload {
-        /// Its number.
         workload: u32,
-        /// Its epoch as the caller knows it.
         expected_epoch: u64,
     },
-    /// Makes a bundle known; it gets a version.
+    /// Registers a bundle and assigns it a version.
     RegisterBundle {
-        /// Of its bytes.
+        /// The content hash.
         hash: Hash,
-        /// How it was trained and how well it does.
+        /// Training details and evaluation results.
         evidence: Text,
     },
-    /// Nodes score with it from now on, beside the active one and without effect.
+    /// Starts scoring with a bundle alongside the active one, without affecting results.
     ShadowBundle {
-        /// The bundle.
         version: u64,
-        /// Why.
         evidence: Text,
     },
-    /// A node has it, verified and tested.
+    /// Records that a node has fetched, verified and tested a bundle.
     ReadyBundle {
-        /// The bundle.
         version: u64,
-        /// The node.
         node: u64,
-        /// What its test gave.
+        /// The self-test result.
         evidence: Text,
     },
-    /// One region uses it. A node of that region has to be ready.
+    /// Puts a bundle into use in one region, in which at least one node must be ready.
     CanaryBundle {
-        /// The bundle.
         version: u64,
-        /// The region.
         region: Text,
-        /// How it does in shadow.
+        /// Results from the shadow stage.
         evidence: Text,
     },
-    /// All regions use it, under a new epoch.
+    /// Activates a bundle in all regions under a new epoch.
     ActivateBundle {
-        /// The bundle, which is in its canary region.
+        /// Must be in the canary stage.
         version: u64,
-        /// The epoch of the last activation as the caller knows it; 0 before the first.
+        /// The epoch of the last activation, or 0 before the first.
         expected_epoch: u64,
-        /// How it does in its region.
+        /// Results from the canary region.
         evidence: Text,
     },
-    /// Takes a bundle back: the active one for the former active one, or for none if it was the
-    /// first, under a new epoch; one in shadow or in its canary region for nothing.
+    /// Rolls a bundle back. An active bundle is replaced, under a new epoch, by the previously
+    /// active one, if any. A shadow or canary bundle is just withdrawn.
     RollbackBundle {
-        /// The bundle.
         version: u64,
-        /// The epoch of the last activation as the caller knows it.
+        /// The epoch of the last activation.
         expected_epoch: u64,
-        /// What is wrong with it.
+        /// The reason for the rollback.
         evidence: Text,
     },
-    /// Forgets a bundle that is not in use and cannot be gone back to.
+    /// Removes a bundle that is neither in use nor a rollback target.
     RetireBundle {
-        /// The bundle.
         version: u64,
     },
-    /// Makes a version of a playbook known.
+    /// Publishes a playbook version.
     PublishPlaybook {
-        /// Its name.
         name: Text,
-        /// Greater than all before it.
+        /// Must exceed all earlier versions.
         version: u64,
-        /// Of its content.
+        /// The content hash.
         hash: Hash,
     },
-    /// Makes one of its versions the one that runs.
+    /// Selects the published version of a playbook that runs.
     ActivatePlaybook {
-        /// Its name.
         name: Text,
-        /// One that was published.
         version: u64,
     },
-    /// Forgets a playbook.
+    /// Removes a playbook.
     WithdrawPlaybook {
-        /// Its name.
         name: Text,
     },
-    /// Sets a flag, or clears it.
+    /// Sets or clears a flag.
     SetFlag {
-        /// Its name.
         name: Text,
-        /// Its value.
+        /// `None` clears the flag.
         value: Option<Text>,
     },
-    /// Stores a key as wrapped for a node, in the place of an earlier one.
+    /// Stores a key wrapped for one node, replacing any earlier one.
     WrapKey {
-        /// Its name.
         key: Text,
-        /// For whom.
         node: u64,
-        /// Only that node can read it.
+        /// Only that node can unwrap it.
         wrapped: Vec<u8>,
     },
-    /// Forgets a key, for all nodes.
+    /// Removes a key for all nodes.
     DropKey {
-        /// Its name.
         key: Text,
     },
-    /// Asks people for their approval.
+    /// Opens an approval request.
     RequestApproval {
-        /// Drawn by who asks.
         id: ApprovalId,
-        /// What it is for.
+        /// A description of the action to approve.
         subject: Text,
-        /// Who asks; cannot approve.
+        /// The requester may not approve.
         requester: Text,
-        /// How many have to approve.
+        /// Number of approvers required.
         quorum: u8,
-        /// From when on it is too late.
         expires: Timestamp,
-        /// The time of the proposing node.
         now: Timestamp,
     },
-    /// A person decides.
+    /// Records a user's decision on an approval.
     Decide {
-        /// What is decided.
         id: ApprovalId,
-        /// Who decides.
         person: Text,
-        /// Yes, or no, which ends it.
+        /// A single `false` denies the request.
         approve: bool,
-        /// The time of the proposing node.
         now: Timestamp,
     },
-    /// Notes that an approval's time is over, if it is.
+    /// Marks an approval as expired if its deadline has passed.
     ExpireApproval {
-        /// Which.
         id: ApprovalId,
-        /// The time of the proposing node.
         now: Timestamp,
     },
-    /// Changes the regions of a workload if they and its epoch are what the caller knows; its owner
-    /// stays until the next assignment.
+    /// Changes a workload's regions if its regions and epoch are as expected. The owner remains
+    /// until the next assignment.
     RehomeWorkload {
-        /// Its number.
         workload: u32,
-        /// Where it is owned.
         home: Text,
-        /// Where it goes when its home fails.
         failover: Text,
-        /// Its home as the caller knows it.
         expected_home: Text,
-        /// Its failover region as the caller knows it.
         expected_failover: Text,
-        /// Its epoch as the caller knows it.
         expected_epoch: u64,
     },
-    /// Bars a name: its certificates count for nothing from now on, and no node joins under it.
+    /// Bars a name: its certificates are rejected, and no node may join under it.
     Bar {
-        /// The name, of a node that is present or not, or of an operator.
+        /// An operator name or a node name. The node need not be a member.
         name: Text,
-        /// Whether it is an operator's.
+        /// Whether `name` is an operator name.
         operator: bool,
     },
-    /// Lifts that.
+    /// Lifts a bar.
     Unbar {
-        /// The name.
         name: Text,
-        /// Whether it is an operator's.
         operator: bool,
     },
-    /// Raises the floor below which closed threats are gone ([`Floor`]).
+    /// Raises the garbage collection floor for closed findings ([`GcFloor`]).
     RaiseFloor {
-        /// Where it is as the caller knows it; refused when it is elsewhere.
+        /// The current floor.
         expected: Option<Timestamp>,
-        /// The new one, which is higher.
+        /// Must be higher than the current floor.
         floor: Floor,
     },
-    /// Hides verdicts from now on, in the place of an earlier exception for the same.
+    /// Adds an exception that suppresses verdicts, replacing any with the same id.
     AddException(Box<Exception>),
-    /// Reports them again.
+    /// Removes an exception.
     RemoveException(ExceptionId),
-    /// Makes a person known who may sign in, or changes what they may do.
+    /// Creates a user, or updates their role and lock.
     PutPerson {
-        /// Their name.
         name: Text,
-        /// Their role.
         role: Role,
-        /// Whether they are kept out.
+        /// Whether sign-in is blocked.
         locked: bool,
-        /// The time of the proposing node.
         now: Timestamp,
     },
-    /// Forgets a person, with their links and sessions.
+    /// Removes a user with their links and sessions.
     RemovePerson(Text),
-    /// Gives a person a password, and ends their sessions.
+    /// Sets a user's password and revokes their sessions.
     SetPassword {
-        /// Who.
         name: Text,
-        /// Its hash, with how it was made.
+        /// The password hash with its parameters.
         hash: Text,
-        /// The session that stays.
+        /// A session that is not revoked.
         keep: Option<PassId>,
     },
-    /// Makes a link, a session or a key count.
+    /// Adds a sign-in link, session or API key.
     AddPass {
-        /// The hash of its secret.
         id: PassId,
-        /// Whose it is.
         pass: Box<Pass>,
     },
-    /// Ends a link, a session or a key.
+    /// Revokes a sign-in link, session or API key.
     EndPass(PassId),
-    /// Uses a link up for a session.
+    /// Redeems a sign-in link for a session.
     UseLink {
-        /// The link.
         link: PassId,
-        /// The session.
         session: PassId,
-        /// The time of the proposing node.
         now: Timestamp,
-        /// When the session ends.
+        /// The session's expiry.
         until: Timestamp,
     },
-    /// Adds to the audit log.
+    /// Appends an audit entry.
     Note(Box<Entry>),
-    /// Gives a document to all nodes, changes it, or takes it away.
+    /// Creates, updates or removes a cluster-wide document.
     PutDocument {
-        /// Its name.
         name: Text,
-        /// Its version as the caller knows it; refused when it is another.
+        /// The current version, or `None` for a new document.
         expected: Option<u64>,
-        /// The hash of its bytes; none when there is none any more.
+        /// The content hash, or `None` to remove the document.
         hash: Option<Hash>,
-        /// Who does that.
+        /// The author of the change.
         by: Text,
     },
-    /// Makes a person known who may sign in, or changes what they may do, and where.
+    /// Creates or updates a user with a region scope.
     PutPersonIn {
-        /// Their name.
         name: Text,
-        /// Their role.
         role: Role,
-        /// The regions in which they may change something; none for all.
+        /// The regions in which the user may make changes. Empty means all.
         regions: BTreeSet<Text>,
-        /// Whether they are kept out; without it, that stays as it is.
+        /// Whether sign-in is blocked. `None` keeps the current value.
         locked: Option<bool>,
-        /// The time of the proposing node.
         now: Timestamp,
     },
-    /// Makes a link or a key count that is limited to regions.
+    /// Adds a sign-in link or API key with a region scope.
     AddPassIn {
-        /// The hash of its secret.
         id: PassId,
-        /// Whose it is.
         pass: Box<Pass>,
-        /// The regions in which its holder may change something.
+        /// The regions in which the holder may make changes.
         regions: BTreeSet<Text>,
     },
-    /// Begins a run of a playbook, or notes how far it is.
+    /// Starts a playbook run or records its progress.
     PutRun {
-        /// Its id.
         id: Text,
-        /// Its version as the caller knows it, none for a new one; refused when it is another.
+        /// The current version, or `None` for a new run.
         expected: Option<u64>,
-        /// Its state.
         state: Vec<u8>,
-        /// What came of it, once it has ended; an empty text is not kept.
+        /// Set once the run has ended. An empty outcome is not stored.
         outcome: Option<Text>,
-        /// From when on it may be forgotten, once it has ended: what it did lapses then.
+        /// The time at which the run's effects expire. It sets the eviction order of ended runs.
         lasts: Timestamp,
     },
     /// Records that every member supports this feature level. Only the leader proposes it.
@@ -378,10 +316,10 @@ pub enum Command {
 }
 
 impl Command {
-    /// Whether nodes react to it: to changes of members, owners, active models and playbooks.
-    /// Flags, keys, approvals, runs, exceptions, people and the audit log are read on demand. There
-    /// may be thousands of them in a second, and each would make every node check all that it
-    /// follows.
+    /// Returns whether the command should wake watchers, as changes to members, owners, active
+    /// models and playbooks do. Flags, keys, approvals, runs, exceptions, users and the audit log
+    /// are read on demand instead: they can change thousands of times per second, and each wake-up
+    /// makes every node recheck everything it watches.
     pub const fn is_followed(&self) -> bool {
         !matches!(
             self,

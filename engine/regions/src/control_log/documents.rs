@@ -1,5 +1,5 @@
-//! What people give to all nodes besides models and playbooks: rules that were added, and lists of
-//! indicators. Their content is stored elsewhere.
+//! Cluster-wide documents other than models and playbooks, such as custom rules and indicator
+//! lists. Their content is stored elsewhere.
 
 use super::command::Hash;
 use super::limits::{DOCUMENT_NAME_BYTES, DOCUMENTS};
@@ -8,28 +8,27 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::Text;
 
-/// A document as it is now.
+/// The metadata of a document's current version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Document {
-    /// The index of its last change.
+    /// The log index of the last change.
     pub version: u64,
-    /// Of its bytes.
+    /// The content hash.
     pub hash: Hash,
-    /// Who changed it.
+    /// The author of the last change.
     pub by: Text,
 }
 
-/// All documents.
+/// All documents, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Documents(BTreeMap<Text, Document>);
 
 impl Documents {
-    /// By name.
     pub const fn all(&self) -> &BTreeMap<Text, Document> {
         &self.0
     }
 
-    /// Changes or, with no hash, removes a document, if it still is as the caller knows it.
+    /// Writes a document if its version equals `expected`. A `hash` of `None` removes it.
     pub(super) fn put(
         &mut self,
         index: u64,

@@ -1,4 +1,4 @@
-//! What is not to be reported, on all nodes.
+//! Cluster-wide exceptions, which suppress matching verdicts.
 
 use super::limits::EXCEPTIONS;
 use super::reply::{Answer, Noun, Refusal, Reply, check_room};
@@ -10,17 +10,15 @@ use threat::exception::{Exception, ExceptionId};
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exceptions {
     all: BTreeMap<ExceptionId, Exception>,
-    /// The index of the last change.
     changed: u64,
 }
 
 impl Exceptions {
-    /// All of them.
     pub const fn all(&self) -> &BTreeMap<ExceptionId, Exception> {
         &self.all
     }
 
-    /// The index of the last change: as long as it is the same, they are.
+    /// Returns the log index of the last change, for cheap change detection.
     pub const fn changed(&self) -> u64 {
         self.changed
     }

@@ -1,4 +1,4 @@
-//! Whose an id and a name are.
+//! Tests of node identity, barred names, versioned updates and legacy snapshots.
 
 use super::limits::NAME_BYTES;
 use super::*;
@@ -10,7 +10,7 @@ fn run(log: &mut ControlLog, command: Command) -> Reply {
     log.apply(sequence, &Request { client: Client::default(), sequence, command })
 }
 
-/// Two regions with a node each, `n1` in `a`, `n2` in `b`.
+/// Returns a log with node `n1` in region `a` and node `n2` in region `b`.
 fn two_regions() -> ControlLog {
     let mut log = ControlLog::default();
     for (node, region) in [(1, "a"), (2, "b")] {
@@ -75,12 +75,12 @@ fn a_name_that_is_barred_does_not_join_until_that_is_lifted() {
     let bar = |name: &str, operator| Command::Bar { name: name.into(), operator };
     let unbar = |name: &str, operator| Command::Unbar { name: name.into(), operator };
     assert_eq!(run(&mut log, bar("n3", true)), Reply::Done);
-    // An operator of that name is somebody else.
+    // Operator names and node names are separate namespaces.
     assert_eq!(run(&mut log, join(3, "a", 0)), Reply::Done);
     assert_eq!(run(&mut log, bar("n4", false)), Reply::Done);
     assert_eq!(run(&mut log, bar("n4", false)), Reply::Unchanged);
     assert_eq!(refused(run(&mut log, join(4, "a", 0))), Refusal::Barred("n4".into()));
-    // One that is present stays and is barred: removing it takes longer.
+    // A barred member remains a member; removal is a separate step.
     assert_eq!(run(&mut log, bar("n2", false)), Reply::Done);
     assert_eq!(refused(run(&mut log, join(2, "b", 2))), Refusal::Barred("n2".into()));
     assert!(log.nodes().present().contains_key(&2));
@@ -110,7 +110,7 @@ fn snapshots_of_former_formats_are_read() {
     );
     let bytes = codec::encode(2, &former).unwrap();
     assert_eq!(ControlLog::decode(&bytes).unwrap(), log);
-    // What a node of that release says of the same state.
+    // The digest matches the one that the older release computes.
     assert_eq!(log.digest().unwrap(), *blake3::hash(&bytes).as_bytes());
     let reason = Text::from("a scanner");
     let until = Timestamp::from_micros(1);
@@ -167,8 +167,7 @@ fn of_two_who_go_on_with_a_run_one_does() {
     assert_eq!(log.runs().all()["a"].state, [2]);
     assert_eq!(ControlLog::decode(&log.encode().unwrap()).unwrap(), log);
 
-    // Of those that have ended, the one makes room whose effects lapse first; what came of it
-    // stays.
+    // The ended run whose effects expire first is evicted, but its outcome is retained.
     run(&mut log, put("a", Some(second), 4, Some("well")));
     run(&mut log, put("longer", None, 5, Some("")));
     for n in 2..super::limits::RUNS {

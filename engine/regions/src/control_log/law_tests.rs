@@ -23,7 +23,7 @@ fn number() -> impl Strategy<Value = u64> {
     prop_oneof![9 => 0u64..4, 1 => any::<u64>()]
 }
 
-/// An epoch that is often the right one: the state's own numbers are small.
+/// Generates mostly small epochs, which often match the current one.
 fn epoch() -> impl Strategy<Value = u64> {
     prop_oneof![9 => 0u64..6, 1 => any::<u64>()]
 }
@@ -155,7 +155,7 @@ fn settings() -> impl Strategy<Value = Command> {
     ]
 }
 
-/// People and programs that sign in, and what is noted of them.
+/// Generates user, token and audit commands.
 fn access() -> impl Strategy<Value = Command> {
     let id = || (0u8..6).prop_map(|n| PassId([n; 32]));
     let role = || (0usize..Role::ALL.len()).prop_map(|n| Role::ALL[n].0);
@@ -184,7 +184,7 @@ fn access() -> impl Strategy<Value = Command> {
     ]
 }
 
-/// Requests of few clients; some are retries, some out of order.
+/// Generates requests from a few clients, including retries and reordered ones.
 fn requests() -> impl Strategy<Value = Vec<Request>> {
     let command = prop_oneof![4 => placement(), 3 => rollout(), 3 => settings(), 2 => access()];
     let client = (prop_oneof![9 => 0u64..2, 1 => any::<u64>()], 0u64..2)
@@ -202,7 +202,7 @@ fn replay(log: &mut ControlLog, from: u64, requests: &[Request]) -> Vec<Reply> {
     requests.iter().zip(from..).map(|(r, index)| log.apply(index, r)).collect()
 }
 
-/// Nothing points at what is not there, and each shard is in one workload.
+/// Checks referential integrity, and that no shard is in two workloads.
 fn check(log: &ControlLog) {
     let (nodes, workloads) = (log.nodes(), log.workloads());
     let mut seen = BTreeMap::new();
@@ -249,7 +249,8 @@ proptest! {
                 prop_assert!(*e > before && given.insert(*e));
             }
             for (number, w) in log.workloads().all() {
-                // 0 is a workload that was never assigned, perhaps after another of its number.
+                // Epoch 0 means never assigned, possibly because the workload was removed and
+                // redefined.
                 if w.epoch > 0 {
                     let known = last.insert(*number, w.epoch).unwrap_or_default();
                     prop_assert!(w.epoch >= known);
@@ -267,7 +268,7 @@ proptest! {
             let before = log.clone();
             let reply = log.apply(index, &requests[at]);
             prop_assert_eq!(&log, &before);
-            // The first with this client and sequence decides.
+            // The first request with this client and sequence number determines the reply.
             let same = |r: &Request| {
                 (r.client, r.sequence) == (requests[at].client, requests[at].sequence)
             };
@@ -312,7 +313,7 @@ proptest! {
     }
 }
 
-/// The limits leave room: the largest state of the parts that hold the most still encodes.
+/// The worst-case state, with every limit reached, fits in a snapshot.
 #[test]
 fn the_largest_state_fits_into_a_snapshot() {
     use super::limits::*;
@@ -326,7 +327,7 @@ fn the_largest_state_fits_into_a_snapshot() {
         }
     }
     let replies = codec::encode(1, &clients).unwrap().len();
-    // An approval with all its approvers, a bundle with all its nodes, and so on.
+    // Worst cases: every approval has all approvers, every bundle all nodes, and so on.
     let approvals = APPROVALS * (SUBJECT_BYTES + (usize::from(QUORUM) + 1) * (NAME_BYTES + 8) + 64);
     let bundles = BUNDLES * (NODES + 8) * (EVIDENCE_BYTES + 16);
     let playbooks = PLAYBOOKS * (NAME_BYTES + 32 + PLAYBOOK_VERSIONS * 40);

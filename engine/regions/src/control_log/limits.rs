@@ -1,118 +1,117 @@
-//! The limits of the control log, each with its why. All of it together encodes to under 40 MiB of
-//! the 64 that one encoded value may have, so that a snapshot always fits.
+//! Control log limits. Together they keep the state under 40 MiB of the codec's 64 MiB, so a
+//! snapshot always fits.
 
-/// Bytes of a name: node, region, flag, playbook, key, approver. Host names are shorter.
+/// Maximum length of a node, region, flag, playbook, key or approver name. Host names are shorter.
 pub const NAME_BYTES: usize = 64;
 
-/// Bytes of a node's address: a host name of 253 and a port.
+/// Maximum length of a node address: a 253-byte host name and a port.
 pub const ADDRESS_BYTES: usize = 260;
 
-/// Bytes of the evidence of one step: a few metrics as JSON, or a reason. Reports lie elsewhere.
+/// Maximum size of one rollout step's evidence: a few metrics as JSON, or a reason. Full reports
+/// are stored elsewhere.
 pub const EVIDENCE_BYTES: usize = 512;
 
-/// Regions. Datacenters are few; a plan over more of them is not readable.
+/// Datacenters are few, and a plan that spans more regions would be unreadable.
 pub const REGIONS: usize = 64;
 
-/// Nodes at one time, all regions together: one connection for each pair is what the fabric holds.
+/// Maximum number of members in all regions. The transport holds one connection per pair.
 pub const NODES: usize = 256;
 
-/// Ids of nodes that left, kept so that none comes back. Below the oldest one kept, every id that
-/// is not of a present node counts as left.
+/// Number of departed node ids retained to prevent reuse. Any lower id that is not a member also
+/// counts as departed.
 pub const LEFT_NODES: usize = 4_096;
 
-/// Barred names, of nodes and of operators each: a name a day for almost three years, with
-/// certificates that expire after 90 days.
+/// Maximum number of barred node names, and separately of operator names. It allows one per day for
+/// almost three years, while certificates expire after 90 days.
 pub const BARRED: usize = 1_024;
 
-/// Workloads. Several per node, so that load can move in parts.
+/// Allows several workloads per node, so that load can move in small parts.
 pub const WORKLOADS: usize = 1_024;
 
-/// Numbers of shards, from 0: at a million entities a shard has about 250.
+/// Shards are numbered from 0. With a million entities, each holds about 250.
 pub const SHARDS: u32 = 4_096;
 
-/// Bundles kept, in every stage: a bundle a day for a month. Retire one to register another.
+/// Maximum number of bundles in any stage: one per day for a month. At the limit, one must be
+/// retired first.
 pub const BUNDLES: usize = 32;
 
-/// Former bundles that can be gone back to, one after the other.
+/// Maximum number of successive rollbacks.
 pub const FORMER_BUNDLES: usize = 8;
 
-/// Playbooks by name.
 pub const PLAYBOOKS: usize = 1_024;
 
-/// Versions of a playbook that are kept; the oldest that is not active makes room.
+/// Versions retained per playbook. The oldest inactive one is evicted.
 pub const PLAYBOOK_VERSIONS: usize = 16;
 
-/// Flags by name.
 pub const FLAGS: usize = 1_024;
 
-/// Bytes of a flag's value: a number, a name, a short list.
+/// Maximum size of a flag value: a number, a name or a short list.
 pub const FLAG_BYTES: usize = 1_024;
 
-/// Exceptions, with up to 4 KiB of text each. Nobody knows any more what more of them hide.
+/// Each exception has up to 4 KiB of text. More than this many could not be reviewed.
 pub const EXCEPTIONS: usize = 1_024;
 
-/// Documents by name: rules, and lists of indicators, of which sites have some dozens.
+/// Sites typically have a few dozen rule files and indicator lists.
 pub const DOCUMENTS: usize = 256;
 
-/// Bytes of a document's name: what it is, and a name.
+/// A document name consists of a kind and a name.
 pub const DOCUMENT_NAME_BYTES: usize = 2 * NAME_BYTES;
 
-/// Runs of playbooks: those under way, and those whose effects last longest.
+/// Covers the runs in progress and the ended runs whose effects last longest.
 pub const RUNS: usize = 256;
 
-/// Bytes of a run's state, packed: a playbook of some dozen steps with what each of them gave.
+/// Maximum size of a run's packed state: a few dozen steps with their results.
 pub const RUN_BYTES: usize = 16 * 1_024;
 
-/// Outcomes of runs, of which choices are made: ten a day for a year.
+/// Run outcomes retained for playbook selection: ten per day for a year.
 pub const OUTCOMES: usize = 4_096;
 
-/// Bytes of an outcome: which playbook, in which case, when, and how it went.
+/// An outcome records the playbook, the context, the time and the result.
 pub const OUTCOME_BYTES: usize = 256;
 
-/// Keys by name: signing keys and their successors.
+/// Maximum number of named keys: signing keys and their successors.
 pub const KEYS: usize = 16;
 
-/// Bytes of a key wrapped for one node: the largest use is a 4,096-bit RSA wrap.
+/// Maximum size of a key wrapped for one node. The largest case is a 4,096-bit RSA wrap.
 pub const WRAPPED_BYTES: usize = 512;
 
-/// Approvals kept; the oldest closed one makes room for a new one.
+/// At the limit, the oldest closed approval is evicted.
 pub const APPROVALS: usize = 4_096;
 
-/// Approvers that one approval may need. More people do not come together in an incident.
+/// Maximum number of required approvers. More cannot be gathered during an incident.
 pub const QUORUM: u8 = 16;
 
-/// Bytes that say what an approval is for.
+/// Maximum size of an approval's description.
 pub const SUBJECT_BYTES: usize = 512;
 
-/// Clients whose replies are remembered; the one that was silent for longest makes room. A node
-/// and each of its people's sessions is one.
+/// Maximum number of clients with cached replies; the longest idle one is evicted. Each node and
+/// each of its operator sessions is a client.
 pub const CLIENTS: usize = 512;
 
-/// Replies remembered per client. A client may have no more requests on their way, or a retry of
-/// one may find its reply forgotten, and is refused.
+/// Replies cached per client. A client must not have more requests in flight, or a retry may find
+/// its reply evicted and be rejected.
 pub const REPLIES_PER_CLIENT: usize = 128;
 
-/// People who sign in: all who handle threats and run nodes of a large company.
+/// Enough for all analysts and operators of a large company.
 pub const PEOPLE: usize = 256;
 
-/// Sessions of a person: browsers on some machines. The oldest makes room.
+/// Maximum sessions per user, for browsers on several machines. The oldest is evicted.
 pub const SESSIONS: usize = 8;
 
-/// Links that nobody has used yet: invitations of a day.
+/// Maximum number of unused sign-in links: one day's invitations.
 pub const LINKS: usize = 256;
 
-/// Keys of programs.
 pub const KEY_PASSES: usize = 512;
 
-/// Regions that somebody is limited to: who needs more of them needs all.
+/// Maximum number of regions in a scope. A user that needs more should be unscoped.
 pub const REACH: usize = 8;
 
-/// Bytes of a hashed password, with its salt and how it was made.
+/// Maximum size of a password hash, including its salt and parameters.
 pub const PASSWORD_BYTES: usize = 128;
 
-/// Entries of the audit log in the state, which is stored twice a second while it changes. A node
-/// that was away for more of them has a gap in its file; the others have them.
+/// Audit entries held in the state, which is checkpointed whole every few seconds while it changes.
+/// A node that misses more has a gap in its audit file; the other nodes have those entries.
 pub const AUDIT: usize = 1_024;
 
-/// Bytes of an entry's texts: a path, and what was changed in a line or two.
+/// Maximum size of an audit entry's text: a path and a line or two of detail.
 pub const AUDIT_BYTES: usize = 512;

@@ -1,4 +1,4 @@
-//! Who is in the cluster, and where.
+//! Cluster membership: regions and nodes.
 
 use super::limits::{ADDRESS_BYTES, LEFT_NODES, NODES, REGIONS};
 use super::reply::{Answer, Noun, Refusal, Reply, check_name, check_room, check_size, unknown};
@@ -6,43 +6,42 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Text;
 
-/// A node of the cluster.
+/// A member of the cluster.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Node {
-    /// Its name, unique among those present.
+    /// Unique among current members.
     pub name: Text,
-    /// Where it is.
     pub region: Text,
-    /// Where it listens.
+    /// The listen address.
     pub address: Text,
-    /// How often its state was opened: messages of an earlier incarnation are refused.
+    /// Increases each time the node opens its state. Messages from earlier incarnations are
+    /// rejected.
     pub incarnation: u64,
-    /// Whether it may own workloads.
+    /// Whether the node may own workloads.
     pub admitted: bool,
 }
 
-/// Regions and nodes.
+/// The regions, the current members and the ids of departed nodes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Nodes {
     regions: BTreeSet<Text>,
     present: BTreeMap<u64, Node>,
     left: BTreeSet<u64>,
-    /// This id and all below that are not of a present node count as left.
+    /// Every non-member id up to and including this one counts as departed.
     left_below: Option<u64>,
 }
 
 impl Nodes {
-    /// Known regions.
     pub const fn regions(&self) -> &BTreeSet<Text> {
         &self.regions
     }
 
-    /// Nodes present, by id.
+    /// Returns the current members by id.
     pub const fn present(&self) -> &BTreeMap<u64, Node> {
         &self.present
     }
 
-    /// Whether the id is of a node that left.
+    /// Returns whether the id belongs to a departed node.
     pub fn has_left(&self, node: u64) -> bool {
         let below = self.left_below.is_some_and(|b| node <= b);
         self.left.contains(&node) || (below && !self.present.contains_key(&node))
@@ -66,7 +65,7 @@ impl Nodes {
         Ok(Reply::Done)
     }
 
-    /// The caller has checked that no workload needs it.
+    /// The caller must have checked that no workload uses the region.
     pub(super) fn remove_region(&mut self, region: &Text) -> Answer {
         self.known_region(region)?;
         if let Some((id, _)) = self.present.iter().find(|(_, n)| n.region == *region) {
@@ -116,7 +115,7 @@ impl Nodes {
         Ok(if was { Reply::Unchanged } else { Reply::Done })
     }
 
-    /// The caller has checked that it owns nothing.
+    /// The caller must have checked that the node owns no workloads.
     pub(super) fn leave(&mut self, node: u64) -> Answer {
         if self.has_left(node) {
             return Ok(Reply::Unchanged);

@@ -1,4 +1,4 @@
-//! Versions of response playbooks, as hashes: their content is stored elsewhere.
+//! Response playbook versions, as hashes. Their content is stored elsewhere.
 
 use super::command::Hash;
 use super::limits::{PLAYBOOK_VERSIONS, PLAYBOOKS};
@@ -7,21 +7,20 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use threat::Text;
 
-/// A playbook.
+/// The published versions of one playbook.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Playbook {
-    /// The hash of each version that is kept.
+    /// The content hash of each retained version.
     pub versions: BTreeMap<u64, Hash>,
     /// The version that runs.
     pub active: Option<u64>,
 }
 
-/// All playbooks.
+/// All playbooks, by name.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Playbooks(BTreeMap<Text, Playbook>);
 
 impl Playbooks {
-    /// By name.
     pub const fn all(&self) -> &BTreeMap<Text, Playbook> {
         &self.0
     }

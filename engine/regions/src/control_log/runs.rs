@@ -1,6 +1,6 @@
-//! Runs of playbooks. What a run is is not known here: its state is bytes, which whoever goes on
-//! with it changes if they are still as that one knows them. So of two who believe to own a run one
-//! alone goes on, before anything happens in the world.
+//! Playbook runs. A run's state is opaque here and is updated by compare-and-swap. If two nodes
+//! both believe that they own a run, only one can advance it, and that is decided before any
+//! external effect.
 
 use super::limits::{OUTCOME_BYTES, OUTCOMES, RUN_BYTES, RUNS};
 use super::reply::{Answer, Noun, Refusal, Reply, check_name, check_size, short};
@@ -8,22 +8,21 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, VecDeque};
 use threat::{Text, Timestamp};
 
-/// The flag that stops all responses while it is set. Who may approve them may set it.
+/// The kill switch flag, which stops all responses while set. Roles that may approve responses may
+/// set it.
 pub const STOPPED: &str = "responses-stopped";
 
-/// A run as it is now.
+/// The stored state of a playbook run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Run {
-    /// The index of its last change.
+    /// The log index of the last change.
     pub version: u64,
-    /// Its state.
     pub state: Vec<u8>,
-    /// Nothing is left to do; what it did lapses then. It makes room for others, the sooner the
-    /// sooner that is.
+    /// For an ended run, the time at which its effects expire. The earliest is evicted first.
     pub ended: Option<Timestamp>,
 }
 
-/// All runs.
+/// All runs by id, and the outcomes of recent ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Runs {
     runs: BTreeMap<Text, Run>,
@@ -31,18 +30,17 @@ pub struct Runs {
 }
 
 impl Runs {
-    /// By id.
     pub const fn all(&self) -> &BTreeMap<Text, Run> {
         &self.runs
     }
 
-    /// What came of the latest of those that ended, the oldest first.
+    /// Returns the outcomes of the most recently ended runs, oldest first.
     pub const fn outcomes(&self) -> &VecDeque<Text> {
         &self.outcomes
     }
 
-    /// Begins a run, or changes it, if it still is as the caller knows it. With an outcome it has
-    /// ended; an empty one is not kept.
+    /// Creates or updates a run if its version equals `expected`. An outcome ends the run; an empty
+    /// outcome is not stored.
     pub(super) fn put(
         &mut self,
         id: &Text,

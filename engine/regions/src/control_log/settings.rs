@@ -1,4 +1,4 @@
-//! Flags, and keys that only their node can read.
+//! Cluster flags, and keys wrapped for individual nodes.
 
 use super::limits::{FLAG_BYTES, FLAGS, KEYS, WRAPPED_BYTES};
 use super::nodes::Nodes;
@@ -16,12 +16,11 @@ pub struct Settings {
 }
 
 impl Settings {
-    /// Values of flags, by name.
     pub const fn flags(&self) -> &BTreeMap<Text, Text> {
         &self.flags
     }
 
-    /// A key as wrapped for a node.
+    /// Returns a key as wrapped for `node`.
     pub fn wrapped(&self, key: &str, node: u64) -> Option<&[u8]> {
         self.keys.get(key)?.get(&node).map(Vec::as_slice)
     }
@@ -34,8 +33,8 @@ impl Settings {
         self.put_flag(name, value)
     }
 
-    /// Each floor follows the one that its proposer knew: whoever was away for one of them is away
-    /// for the next, until it has seen one.
+    /// Raises the floor by compare-and-swap. Each floor builds on the one that its proposer saw, so
+    /// a member that was away for one floor stays away for the next until it catches up.
     pub(super) fn raise_floor(&mut self, expected: Option<Timestamp>, floor: &Floor) -> Answer {
         let name = Text::from(Floor::FLAG);
         let known = Floor::of(self).map(|known| known.at);
@@ -85,7 +84,7 @@ impl Settings {
         }
     }
 
-    /// What was wrapped for a node that left is of no use.
+    /// Drops the keys wrapped for a departed node.
     pub(super) fn node_left(&mut self, node: u64) {
         for wrapped in self.keys.values_mut() {
             wrapped.remove(&node);

@@ -2,7 +2,7 @@ use super::limits::*;
 use super::*;
 use threat::{Text, Timestamp};
 
-/// A log with one client that numbers its requests.
+/// A control log with a single client.
 #[derive(Default)]
 struct Bench {
     log: ControlLog,
@@ -16,7 +16,7 @@ impl Bench {
         self.log.apply(self.sequence, &request)
     }
 
-    /// Two regions with an admitted node each, 1 in `a`, 2 in `b`.
+    /// Creates admitted nodes 1 in region `a` and 2 in region `b`.
     fn two_regions() -> Self {
         let mut bench = Self::default();
         for (node, region) in [(1, "a"), (2, "b")] {
@@ -33,7 +33,7 @@ impl Bench {
         bench
     }
 
-    /// Brings a bundle to its canary region and gives its version.
+    /// Advances a new bundle to the canary stage and returns its version.
     fn canary(&mut self, hash: u8) -> u64 {
         let evidence = Text::from("auc 0.99");
         let register = Command::RegisterBundle { hash: [hash; 32], evidence: evidence.clone() };
@@ -44,7 +44,7 @@ impl Bench {
             Command::CanaryBundle { version, region: "a".into(), evidence },
         ];
         for step in steps {
-            // A node that was ready before is so still.
+            // A node that was ready earlier yields `Unchanged`.
             assert_eq!(self.run(step).refusal(), None);
         }
         version
@@ -83,12 +83,12 @@ fn refused(reply: &Reply) -> &Refusal {
 fn an_owner_decided_on_an_old_state_is_refused() {
     let mut bench = Bench::with_workload();
     assert_eq!(bench.run(assign(Some(1), 0)), Reply::Epoch(1));
-    // Somebody who has not seen that yet.
+    // A proposer with a stale view.
     let stale = Refusal::StaleEpoch { expected: 0, current: 1 };
     assert_eq!(bench.run(assign(Some(2), 0)), Reply::Refused(stale));
     assert_eq!(bench.run(assign(Some(2), 1)), Reply::Epoch(2));
     assert_eq!(bench.run(assign(None, 2)), Reply::Epoch(3));
-    // An epoch is not used again after the workload is removed and made anew.
+    // Epochs are not reused after the workload is removed and redefined.
     assert_eq!(bench.run(Command::RemoveWorkload { workload: 7, expected_epoch: 3 }), Reply::Done);
     assert_eq!(bench.run(define(7, [0, 1])), Reply::Done);
     assert_eq!(bench.run(assign(Some(1), 0)), Reply::Epoch(4));
@@ -166,7 +166,7 @@ fn of_nodes_that_left_only_so_many_are_kept_and_none_comes_back() {
     }
     assert_eq!(nodes.join(10, node(10)), Err(Refusal::NodeLeft(10)));
     assert_eq!(nodes.join(1, node(1)), Err(Refusal::NodeLeft(1)));
-    // One that is present stays so, below all that left.
+    // A current member is unaffected, even though its id is below all departed ones.
     assert!(!nodes.has_left(5));
     assert_eq!(nodes.join(5, Node { incarnation: 2, ..node(5) }), Ok(Reply::Done));
 }
@@ -188,7 +188,7 @@ fn a_bundle_goes_its_way_and_back() {
     assert_eq!(bench.log.bundles().used_in("a"), Some(first));
     assert_eq!(bench.log.bundles().used_in("b"), None);
     assert_eq!(bench.activate(first), Reply::Epoch(1));
-    // The very first one is taken back for what nodes learnt themselves.
+    // Rolling back the first bundle falls back to locally trained models.
     assert_eq!(bench.roll_back(first), Reply::Epoch(2));
     assert_eq!(bench.log.bundles().active(), None);
     assert_eq!(bench.canary(1), first);
@@ -331,7 +331,7 @@ fn a_forgotten_client_is_refused_and_never_done_twice() {
         log.apply(2_000, &ask(2_001, 0, 1)).refusal(),
         Some(Refusal::FutureClient(_))
     ));
-    // One that was opened since is taken.
+    // A client opened later is accepted.
     assert_eq!(log.apply(2_000, &ask(1, 9_999, 1)), Reply::Unchanged);
 }
 

@@ -1,4 +1,4 @@
-//! Which node owns which shards, and under which epoch.
+//! Workload ownership: the mapping of shards to nodes and epochs.
 
 use super::limits::{SHARDS, WORKLOADS};
 use super::nodes::Nodes;
@@ -11,44 +11,42 @@ use threat::mutants::{Mutant, is_live};
 /// A set of shards that move together.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workload {
-    /// Its shards; no other workload has them.
+    /// Disjoint from the shards of every other workload.
     pub shards: BTreeSet<u32>,
-    /// Where it is owned.
+    /// The preferred region.
     pub home: Text,
-    /// Where it goes when its home fails.
+    /// The region that takes over when the home region fails.
     pub failover: Text,
-    /// Who owns it.
     pub owner: Option<u64>,
-    /// Since when: grows with each assignment, over all workloads, and is never used again. What
-    /// is done in the world carries it, and receivers refuse a lower one.
+    /// The fencing token of the current assignment. It increases across all workloads and is never
+    /// reused. External effects carry it, and receivers reject lower ones.
     pub epoch: u64,
 }
 
-/// All workloads.
+/// All workloads, by number.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Workloads {
     all: BTreeMap<u32, Workload>,
-    /// Whose each shard is.
+    /// The workload of each shard.
     shards: BTreeMap<u32, u32>,
 }
 
 impl Workloads {
-    /// By number.
     pub const fn all(&self) -> &BTreeMap<u32, Workload> {
         &self.all
     }
 
-    /// The workload of a shard.
+    /// Returns the workload that contains `shard`.
     pub fn of_shard(&self, shard: u32) -> Option<&Workload> {
         self.all.get(self.shards.get(&shard)?)
     }
 
-    /// A workload that is owned by the node.
+    /// Returns any workload that the node owns.
     pub(super) fn owned_by(&self, node: u64) -> Option<u32> {
         self.all.iter().find(|(_, w)| w.owner == Some(node)).map(|(n, _)| *n)
     }
 
-    /// A workload that is placed in the region.
+    /// Returns any workload with this home or failover region.
     pub(super) fn placed_in(&self, region: &Text) -> Option<u32> {
         let here = |w: &Workload| w.home == *region || w.failover == *region;
         self.all.iter().find(|(_, w)| here(w)).map(|(n, _)| *n)
@@ -97,7 +95,7 @@ impl Workloads {
         Ok(Reply::Done)
     }
 
-    /// Refuses what was decided on another placement.
+    /// Rejects a command that is based on a stale placement.
     pub(super) fn check(
         &self,
         number: u32,
@@ -114,7 +112,7 @@ impl Workloads {
         Ok(())
     }
 
-    /// `epoch` is the last that was given out, of anything.
+    /// Assigns a workload under the next value of the global `epoch` counter.
     pub(super) fn assign(
         &mut self,
         number: u32,
@@ -154,7 +152,7 @@ impl Workloads {
     }
 }
 
-/// Refuses what was decided on an older state.
+/// Rejects a command that is based on a stale epoch.
 pub(super) const fn check_epoch(expected: u64, current: u64) -> Result<(), Refusal> {
     if expected == current { Ok(()) } else { Err(Refusal::StaleEpoch { expected, current }) }
 }

@@ -34,7 +34,7 @@ prop_compose! {
     }
 }
 
-/// Nine nodes in three regions, and workloads with owners in one of their two, or none.
+/// Builds nine nodes in three regions. Each workload is unowned or owned in one of its two regions.
 fn cluster(workloads: &[(usize, usize, Option<u64>)]) -> Bench {
     let nodes: Vec<_> = (1..10).map(|n| (n, REGIONS[n as usize % 3])).collect();
     let mut bench = Bench::of(&nodes);
@@ -51,8 +51,8 @@ fn cluster(workloads: &[(usize, usize, Option<u64>)]) -> Bench {
 proptest! {
     #![proptest_config(ProptestConfig::with_cases(2_000))]
 
-    /// Whatever the situation: the log takes every command, a second plan is empty, new owners are
-    /// sound and not overloaded, and what was in order at home stays.
+    /// Under any conditions, the log accepts every command, a second plan is empty, new owners are
+    /// healthy and not overloaded, and healthy workloads stay at home.
     #[test]
     fn a_plan_is_taken_whole_and_leaves_nothing_to_plan(
         workloads in prop::collection::vec(

@@ -1,4 +1,4 @@
-//! A plan: what it does, and how it reads.
+//! Failover plans and their display format.
 
 use crate::agreement::Subject;
 use crate::control_log::Command;
@@ -6,18 +6,17 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use threat::Text;
 
-/// Why a workload moves.
+/// The reason for moving a workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Reason {
-    /// Its owner, or all of its owner's region, has failed.
+    /// The owner or its whole region has failed.
     Failed(Subject),
-    /// Its owner, or all of its owner's region, is to be emptied.
+    /// The owner or its whole region is being drained.
     Draining(Subject),
-    /// Its owner is not in the cluster any more.
+    /// The owner has left the cluster.
     Gone,
-    /// It has no owner.
     NoOwner,
-    /// Its home can take it again.
+    /// The home region can take the workload again.
     Home,
 }
 
@@ -33,30 +32,28 @@ impl Display for Reason {
     }
 }
 
-/// One workload's move.
+/// The move of one workload.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Step {
-    /// Which.
     pub workload: u32,
-    /// Its owner and the owner's region.
+    /// The current owner and its region.
     pub from: Option<(u64, Text)>,
-    /// Its new owner and the new owner's region.
+    /// The new owner and its region.
     pub to: (u64, Text),
-    /// The epoch that was seen; the log refuses the move when it is another by then.
+    /// The epoch at planning time. The control log rejects the move if it has changed.
     pub expected_epoch: u64,
-    /// Home and failover region that the workload has to get first, when it goes to neither.
+    /// The home and failover regions to set first, if the new owner is in neither current one.
     pub place: Option<(Text, Text)>,
-    /// Why.
     pub reason: Reason,
-    /// Percent of its capacity that the new owner bears then, as far as was planned by then.
+    /// The new owner's utilization in percent, at this point of the planning.
     pub fill: u64,
-    /// By how many events the new region's checkpoint is behind the newest one: read again, or lost
-    /// when the source does not have them any more.
+    /// Number of events by which the new region's checkpoint lags the newest one. They are reread,
+    /// or lost if the source has discarded them.
     pub behind: u64,
 }
 
 impl Step {
-    /// What to ask of the log, in this order.
+    /// Returns the control log commands, in order.
     pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
         let workload = self.workload;
         let place = self.place.clone().map(|(home, failover)| Command::PlaceWorkload {
@@ -90,22 +87,22 @@ impl Display for Step {
     }
 }
 
-/// What is to be done, by workload.
+/// The moves that failover requires.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Plan {
-    /// Moves, at most one per workload.
+    /// At most one per workload.
     pub steps: Vec<Step>,
-    /// Workloads that should move and find no place, with what is wrong: for a person.
+    /// Workloads that should move but fit nowhere, for display to operators.
     pub unplaced: BTreeMap<u32, Reason>,
 }
 
 impl Plan {
-    /// Whether there is nothing to do, or nothing that can be done.
+    /// Returns whether the plan has no moves, either because none is needed or none is possible.
     pub const fn is_empty(&self) -> bool {
         self.steps.is_empty()
     }
 
-    /// What to ask of the log, in this order.
+    /// Returns the control log commands, in order.
     pub fn commands(&self) -> impl Iterator<Item = Command> + '_ {
         self.steps.iter().flat_map(Step::commands)
     }

@@ -3,7 +3,8 @@ use crate::agreement::Subject;
 use crate::placement::CATCH_UP;
 use crate::test_bench::Bench;
 
-/// Nodes 1 and 2 in a, 3 and 4 in b, 5 in c, each for 100; workload 7 of a and b at node 1.
+/// Builds nodes 1 and 2 in `a`, 3 and 4 in `b`, and 5 in `c`, each of capacity 100. Node 1 owns
+/// workload 7, which fails over from `a` to `b`.
 fn bench() -> (Bench, Situation) {
     let mut bench = Bench::of(&[(1, "a"), (2, "a"), (3, "b"), (4, "b"), (5, "c")]);
     bench.define(7, "a", "b");
@@ -27,7 +28,7 @@ fn region(name: &str) -> Subject {
 #[test]
 fn what_is_in_order_is_not_touched() {
     let (bench, mut situation) = bench();
-    // One that is merely late keeps what it has, and so does one that is full.
+    // A node that is merely suspect or overloaded keeps its workloads.
     situation.suspect.insert(1);
     situation.capacity.insert(1, 10);
     let plan = plan(&bench.log, &situation, Policy::default());
@@ -41,7 +42,7 @@ fn a_node_that_failed_is_replaced_at_home() {
     let first = plan(&bench.log, &situation, Policy::default());
     let text = "workload 7: node 1 (a) -> node 2 (a), 60% full; node 1 has failed (epoch 1)\n";
     assert_eq!(first.to_string(), text);
-    // Where home does not have the state, the failover region has it.
+    // If home lacks the state, the failover region takes over.
     situation.checkpoints = [((7, "b".into()), CATCH_UP + 1)].into();
     let second = plan(&bench.log, &situation, Policy::default());
     assert_eq!(second.steps[0].to, (3, "b".into()));
@@ -57,14 +58,14 @@ fn a_region_that_failed_goes_to_the_failover_region_and_home_when_it_caught_up()
     assert_eq!(away.to_string(), text);
     apply(&mut bench, &away);
     assert!(plan(&bench.log, &situation, policy).is_empty());
-    // Home is back, but without what happened since.
+    // Home is back, but its checkpoint lags.
     situation.failed.clear();
     situation.checkpoints = [((7, "a".into()), 5), ((7, "b".into()), CATCH_UP + 6)].into();
     assert!(plan(&bench.log, &situation, policy).is_empty());
     situation.checkpoints.insert((7, "a".into()), 6);
     let stay = Policy { failback: false, ..policy };
     assert!(plan(&bench.log, &situation, stay).is_empty());
-    // The first node that is back waits for the others.
+    // Failback waits until the region's other nodes are back.
     situation.gathering.insert("a".into());
     assert!(plan(&bench.log, &situation, policy).is_empty());
     situation.gathering.clear();
@@ -84,7 +85,7 @@ fn a_full_home_is_not_gone_back_to() {
         bench.assign(workload, Some(node));
         situation.demand.insert(workload, 30);
     }
-    // 90% would do for what has no owner, not for what has one.
+    // 90% utilization is acceptable for an orphan, but not for failback.
     assert!(plan(&bench.log, &situation, Policy::default()).is_empty());
     situation.demand.insert(9, 20);
     assert_eq!(plan(&bench.log, &situation, Policy::default()).steps[0].to, (2, "a".into()));

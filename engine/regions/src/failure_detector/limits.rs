@@ -1,36 +1,36 @@
-//! The limits of the failure detector, each with its why.
+//! Failure detector limits.
 
 use std::time::Duration;
 
-/// Peers that are watched: all other nodes of a cluster.
+/// Enough to watch every other node of a cluster.
 pub const PEERS: usize = crate::control_log::limits::NODES;
 
-/// Intervals that are remembered of a peer: a minute of heartbeats, so that an hour-old habit of a
-/// link is forgotten and ten lost ones do not rule.
+/// Heartbeat intervals retained per peer. About a minute's worth forgets a link's old behavior, yet
+/// is not dominated by ten lost heartbeats.
 pub const WINDOW: usize = 128;
 
-/// How often an observer looks, at least: a tenth of the time in which a death is to be seen.
+/// Maximum time between ticks: a tenth of the target detection time.
 pub const TICK: Duration = Duration::from_millis(200);
 
-/// An observer that did not run for longer than this was stopped. Well over [`TICK`], so that a
-/// busy machine is not taken for a stopped one; under the silence that makes a peer suspect, so
-/// that no pause that is not noticed makes one.
+/// A longer gap between calls means that the observer was paused. It is well above
+/// [`TICK_INTERVAL`], so a busy machine does not look paused, and below the suspicion threshold, so
+/// an undetected pause cannot make a peer suspect.
 pub const OBSERVER_GAP: Duration = Duration::from_millis(800);
 
-/// A new peer, and every peer after a pause of the observer, has so long to be heard: a connection
-/// is dialled and secured in less.
+/// Time allowed for the first heartbeat of a new peer, or of any peer after an observer pause.
+/// Connecting and the TLS handshake take less.
 pub const SETTLE: Duration = Duration::from_secs(2);
 
-/// Heartbeats in a row after which a suspect counts as alive, when it fell once.
+/// Consecutive heartbeats that a suspect peer needs to recover from its first failure.
 pub const SUSPECT_OWES: u32 = 2;
 
-/// Heartbeats in a row after which a dead one counts as alive, when it fell once: what it owned has
-/// been given away by then, so that haste gains nothing.
+/// Consecutive heartbeats that a dead peer needs to recover from its first failure. Its workloads
+/// have been reassigned by then, so there is no hurry.
 pub const DEAD_OWES: u32 = 4;
 
-/// With each fall the number is doubled, so many times at most: 64 heartbeats, half a minute. A
-/// link that flaps forever changes the state twice in that time.
+/// Each further failure doubles the required heartbeats, up to this many times: 64 heartbeats, or
+/// half a minute. A constantly flapping link changes state twice in that time.
 pub const DOUBLINGS: u32 = 4;
 
-/// Falls are forgotten after so long without one.
+/// The failure count resets after this long without a failure.
 pub const CALM: Duration = Duration::from_secs(120);

@@ -1,4 +1,4 @@
-//! How soon a death is seen and how often a living peer is suspected, on made-up arrivals.
+//! Measures detection latency and false positives on synthetic heartbeat arrivals.
 
 use super::*;
 use threat::entropy::Rng;
@@ -6,18 +6,19 @@ use threat::entropy::Rng;
 const SEEDS: u64 = 8;
 const HOUR: u64 = 3_600_000;
 
-/// What a link and the observer's machine do.
+/// A fault model for the link and the observer.
 #[derive(Clone, Copy)]
 struct Link {
     name: &'static str,
     /// Mean of an exponential delay, in milliseconds.
     jitter: f64,
     loss: f64,
-    /// Chance per heartbeat that the link is jammed, and then gives all at once, in milliseconds.
+    /// Probability per heartbeat that the link stalls and then bursts, and the maximum stall in
+    /// milliseconds.
     jam: (f64, f64),
-    /// Chance per second that the observer is stopped, for up to so many milliseconds.
+    /// Probability per second that the observer pauses, and the maximum pause in milliseconds.
     pause: (f64, f64),
-    /// False deaths that are allowed in all hours together.
+    /// False deaths allowed across all runs.
     wrong: usize,
 }
 
@@ -28,16 +29,16 @@ const LINKS: [Link; 7] = [
     QUIET,
     Link { name: "jitter 80 ms", jitter: 80.0, ..QUIET },
     Link { name: "loss 1%", jitter: 20.0, loss: 0.01, ..QUIET },
-    // A death takes four or five lost in a row: of 57,600 of which a tenth is lost, four are
-    // 5 times, five 0.5 times. Other observers do not lose the same ones.
-    // A stream loses none, it is late.
+    // A false death takes four or five consecutive losses. Among 57,600 heartbeats with 10% loss,
+    // expect five runs of four and 0.5 runs of five. Other observers lose different ones, and a
+    // stream transport delays heartbeats instead of losing them.
     Link { name: "loss 5%", jitter: 20.0, loss: 0.05, wrong: 2, ..QUIET },
     Link { name: "loss 10%", jitter: 20.0, loss: 0.10, wrong: 6, ..QUIET },
     Link { name: "jams to 1.5 s", jitter: 20.0, jam: (0.02, 1_500.0), ..QUIET },
     Link { name: "observer stops", jitter: 20.0, pause: (0.02, 5_000.0), ..QUIET },
 ];
 
-/// When heartbeats arrive that are sent until `end`, in order.
+/// Returns the sorted arrival times of the heartbeats sent before `end`.
 fn arrivals(link: &Link, end: u64, rng: &mut Rng) -> Vec<u64> {
     let mut jammed_until = 0;
     let mut at = Vec::new();
@@ -54,8 +55,8 @@ fn arrivals(link: &Link, end: u64, rng: &mut Rng) -> Vec<u64> {
     at
 }
 
-/// Milliseconds until death was seen, after an hour of life; and how often it was wrongly suspect
-/// and dead in that hour.
+/// Simulates a peer that dies after an hour. Returns the detection latency in milliseconds, and the
+/// numbers of false suspicions and false deaths.
 fn run(link: &Link, seed: u64) -> (u64, usize, usize) {
     let mut rng = Rng::fork(seed, link.name);
     let mut detector = FailureDetector::new(Settings::default());
@@ -70,7 +71,7 @@ fn run(link: &Link, seed: u64) -> (u64, usize, usize) {
             now += rng.range(0.0, link.pause.1) as u64;
         }
         while let Some(at) = waiting.next_if(|at| *at <= now) {
-            // An observer that was stopped reads what waited when it runs again.
+            // A paused observer reads the buffered heartbeats when it resumes.
             let read = at.max(now - 100);
             detector.heartbeat(Duration::from_millis(read), 1, &mut changes);
         }
@@ -101,7 +102,8 @@ fn deaths_are_seen_soon_and_the_living_are_rarely_suspected() {
              dead {dead} in {SEEDS} hours",
             link.name
         );
-        // Who was stopped just before sees nothing meanwhile, and gives the peer time afterwards.
+        // An observer that pauses just before the death misses the pause and then grants a grace
+        // period.
         let late = 3_000 + 2 * link.pause.1 as u64;
         assert!(worst <= late, "{}: {worst} ms", link.name);
         assert!(dead <= link.wrong, "{}: {dead} wrong deaths", link.name);

@@ -1,4 +1,4 @@
-//! One peer as the observer sees it, in the observer's own time.
+//! The detector's state for one peer. All times are on the observer's uptime clock.
 
 use super::window::Window;
 use super::{CALM, DEAD_OWES, DOUBLINGS, PeerView, SETTLE, SUSPECT_OWES, Settings, State};
@@ -8,17 +8,16 @@ use std::time::Duration;
 pub(super) struct Peer {
     pub(super) state: State,
     window: Window,
-    /// From when on silence counts: its last heartbeat, or later when it was excused.
+    /// The start of the current silence: the last heartbeat, or the end of a grace period.
     silent_from: Duration,
-    /// Whether that was a heartbeat, so that the next one ends an interval.
+    /// Whether `silent_from` is a heartbeat, so that the next one completes an interval.
     beating: bool,
-    /// Heartbeats in a row since it fell.
+    /// Consecutive heartbeats since the last failure.
     steady: u32,
-    /// When the last one of them came.
+    /// The time of the last heartbeat counted in `streak`.
     counted: Duration,
-    /// Falls from alive that are not forgotten.
+    /// Recent transitions out of the alive state.
     falls: u32,
-    /// When it last came back.
     back: Duration,
 }
 
@@ -40,8 +39,8 @@ impl Peer {
         self.window.phi(awake.saturating_sub(self.silent_from), settings)
     }
 
-    /// Whether it is silent for no longer than a peer may be that beats as it should: its phi is
-    /// at most log10 2 then, whatever its past, and need not be worked out.
+    /// Returns whether the silence is within the normal interval. If so, phi is at most log10 2
+    /// regardless of history and need not be computed.
     pub(super) fn is_in_time(&self, awake: Duration, settings: &Settings) -> bool {
         let silence = awake.saturating_sub(self.silent_from);
         settings.suspect >= 1.0
@@ -52,7 +51,7 @@ impl Peer {
     pub(super) fn heartbeat(&mut self, awake: Duration, settings: &Settings) {
         let late =
             !self.is_in_time(awake, settings) && self.phi(awake, settings) >= settings.suspect;
-        // A silence that was suspected is not what is usual: learnt, it would hide the next one.
+        // Do not learn from a suspicious silence: it would mask the next one.
         if self.beating && !late {
             self.window.push(awake.saturating_sub(self.silent_from));
         }
@@ -60,7 +59,7 @@ impl Peer {
         if self.state == State::Alive {
             return;
         }
-        // Heartbeats that waited somewhere and come all at once prove one moment, not many.
+        // A burst of buffered heartbeats counts only once.
         if late {
             self.steady = 1;
         } else if awake.saturating_sub(self.counted) >= settings.period / 2 {
@@ -89,7 +88,7 @@ impl Peer {
         self.state = self.state.max(now);
     }
 
-    /// The observer was stopped: what it did not hear says nothing.
+    /// Restarts the grace period after an observer pause, during which silence meant nothing.
     pub(super) fn excuse(&mut self, awake: Duration) {
         (self.silent_from, self.beating) = (awake + SETTLE, false);
     }
@@ -106,7 +105,7 @@ impl Peer {
         }
     }
 
-    /// How many heartbeats in a row bring it back.
+    /// Returns the number of consecutive heartbeats needed to recover.
     fn owed(&self) -> u32 {
         let base = if self.state == State::Dead { DEAD_OWES } else { SUSPECT_OWES };
         base << self.falls.saturating_sub(1).min(DOUBLINGS)

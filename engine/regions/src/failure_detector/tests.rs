@@ -5,7 +5,7 @@ const fn ms(n: u64) -> Duration {
     Duration::from_millis(n)
 }
 
-/// An observer with peers that beat every 500 ms when they may, and ticks every 100 ms.
+/// An observer that ticks every 100 ms, with peers that send heartbeats every 500 ms.
 struct Bench {
     detector: FailureDetector,
     now: u64,
@@ -19,7 +19,7 @@ impl Bench {
         Self { detector, now: 0, changes: Vec::new() }
     }
 
-    /// Runs until `end`; `beats` says which peer is heard at which time.
+    /// Runs until `end`. `beats(peer, time)` decides whether a heartbeat arrives.
     fn run(&mut self, end: u64, beats: impl Fn(u64, u64) -> bool) {
         while self.now < end {
             self.now += 100;
@@ -68,7 +68,7 @@ fn an_observer_that_was_stopped_suspects_nobody() {
         for phase in 0..10 {
             let mut bench = Bench::new(5);
             bench.run(20_000 + phase * 100, |_, _| true);
-            // Stopped, with nothing heard; after a long pause peers have to connect again.
+            // The observer pauses. After a long pause, peers must reconnect.
             bench.now += pause;
             let back = bench.now + if pause < 1_000 { 0 } else { 1_500 };
             bench.run(back + 30_000, |_, now| now > back);
@@ -101,10 +101,10 @@ fn a_link_that_flaps_does_not_flap_the_state() {
         let hour = 3_600_000;
         bench.run(hour, |_, now| now % (up + down) < up);
         let (cycles, changes) = (hour / (up + down), bench.changes.len());
-        // Until it owes more than one stretch of the link gives; then it is not believed.
+        // The state changes only until recovery needs more heartbeats than one up period provides.
         assert!(changes <= 20, "{changes} changes in {cycles} cycles of {up} and {down} ms");
         assert_eq!(bench.state(0), State::Dead);
-        // And when the link is good for long enough, it is believed again.
+        // The peer recovers once the link is stable for long enough.
         bench.run(hour + 40_000, |_, _| true);
         assert_eq!(bench.state(0), State::Alive);
     }
@@ -136,8 +136,8 @@ fn only_so_many_are_watched_and_strangers_are_counted() {
 }
 
 proptest! {
-    /// Whatever the arrivals were, even ones that creep apart to teach patience: suspicion grows
-    /// with silence, and a silence of the greatest length is death.
+    /// For any history, even slowly growing intervals, phi increases with silence and the maximum
+    /// silence means death.
     #[test]
     fn suspicion_grows_with_silence_and_ends_in_death(
         gaps in prop::collection::vec(0u64..4_000, 0..300),
@@ -160,7 +160,8 @@ proptest! {
         prop_assert_eq!(bench.state(0), State::Dead);
     }
 
-    /// Calls at any times, also backwards, do not panic, and each change is one step of a chain.
+    /// Arbitrary call times, even decreasing ones, cause no panic, and each change starts from the
+    /// previous state.
     #[test]
     fn changes_are_a_chain(calls in prop::collection::vec((0u64..100_000, 0u64..4), 0..200)) {
         let mut detector = FailureDetector::new(Settings::default());

@@ -1,10 +1,10 @@
-//! Intervals between heartbeats, and how unlikely a silence is after them.
+//! A sliding window of heartbeat intervals, and the phi computation.
 
 use super::{Settings, WINDOW};
 use std::collections::VecDeque;
 use std::time::Duration;
 
-/// The last intervals, in microseconds, with sums that are exact.
+/// The most recent intervals in microseconds, with exact running sums.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Window {
     intervals: VecDeque<u64>,
@@ -20,21 +20,21 @@ impl Window {
             self.sum -= old;
             self.squares -= u128::from(old).pow(2);
         }
-        // An hour is more than any silence that gets here; it keeps the sums from overflowing.
+        // Cap at one hour, which exceeds any real interval, so that the sums cannot overflow.
         let new = interval.as_micros().min(3_600_000_000) as u64;
         self.intervals.push_back(new);
         self.sum += new;
         self.squares += u128::from(new).pow(2);
     }
 
-    /// Mean of the intervals in seconds, at least the period: heartbeats that waited in a buffer
-    /// arrive all at once, which does not make the next one due earlier.
+    /// Returns the mean interval in seconds, but at least the period: a burst of buffered
+    /// heartbeats does not make the next one due sooner.
     pub(super) fn mean(&self, settings: &Settings) -> f64 {
         let period = settings.period.as_secs_f64();
         if self.intervals.is_empty() { period } else { period.max(self.raw_mean()) }
     }
 
-    /// Deviation in seconds, at least the least one.
+    /// Returns the standard deviation in seconds, but at least the configured minimum.
     pub(super) fn deviation(&self, settings: &Settings) -> f64 {
         let least = settings.min_deviation.as_secs_f64();
         if self.intervals.is_empty() {
@@ -48,7 +48,7 @@ impl Window {
         self.sum as f64 / self.intervals.len() as f64 * 1e-6
     }
 
-    /// Minus the decimal logarithm of the probability that a heartbeat comes after `silence`.
+    /// Returns `-log10` of the probability that a heartbeat arrives later than `silence`.
     pub(super) fn phi(&self, silence: Duration, settings: &Settings) -> f64 {
         if silence >= settings.silence {
             return f64::INFINITY;
@@ -58,7 +58,7 @@ impl Window {
     }
 }
 
-/// Minus the decimal logarithm of the upper tail of the standard normal distribution.
+/// Returns `-log10` of the upper tail of the standard normal distribution.
 fn phi_of(z: f64) -> f64 {
     let lower = z < 0.0;
     let ln_tail = ln_erfc(z.abs() * std::f64::consts::FRAC_1_SQRT_2) - std::f64::consts::LN_2;
@@ -66,8 +66,8 @@ fn phi_of(z: f64) -> f64 {
     -ln / std::f64::consts::LN_10
 }
 
-/// Logarithm of the complementary error function for `x >= 0`, to 1.2e-7 of erfc at any depth: the
-/// Chebyshev fit of Press et al., "Numerical Recipes", 6.2, whose exponent is not taken.
+/// Returns `ln(erfc(x))` for `x >= 0`, with a relative error in erfc of at most 1.2e-7. This is the
+/// Chebyshev fit of Press et al., "Numerical Recipes", 6.2, without the final exponentiation.
 fn ln_erfc(x: f64) -> f64 {
     const FIT: [f64; 10] = [
         -1.265_512_23,
@@ -92,12 +92,12 @@ mod tests {
 
     #[test]
     fn phi_is_the_tail_of_the_normal_distribution() {
-        // Upper tails from tables: 0.5, 0.158655, 2.8665e-7, 7.6199e-24, and 0.841345 below.
+        // Tabulated upper tails: 0.5, 0.158655, 2.8665e-7, 7.6199e-24, and 0.841345 below.
         for (z, tail) in [(0.0, 0.5), (1.0, 0.158_655), (5.0, 2.866_5e-7), (10.0, 7.619_9e-24)] {
             assert!((phi_of(z) + f64::log10(tail)).abs() < 1e-4, "{z}");
         }
         assert!((phi_of(-1.0) + f64::log10(0.841_345)).abs() < 1e-5);
-        // Where the tail itself is no number any more.
+        // The tail itself would underflow here.
         assert!((phi_of(60.0) - 783.907).abs() < 0.01, "{}", phi_of(60.0));
     }
 

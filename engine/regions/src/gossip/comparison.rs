@@ -1,5 +1,5 @@
-//! One comparison with a member: rounds of messages, until both know the same or more of it would
-//! not help.
+//! An anti-entropy session with one member. It runs rounds until the replicas are equal or no more
+//! progress is possible.
 
 use super::Links;
 use crate::anti_entropy::{self, Answer, Message};
@@ -10,43 +10,43 @@ use std::collections::VecDeque;
 use std::time::Duration;
 use threat::Timestamp;
 
-/// Messages of one round: digests, hashes, records and one more, and then as many again. A node
-/// that goes on for longer is not honest.
+/// Maximum messages per round: twice the four that the protocol needs. Only a faulty peer needs
+/// more.
 pub const STEPS: usize = 8;
 
-/// Rounds of one comparison: a whole state is repaired with about 250.
+/// Maximum rounds per session. Repairing an entire replica takes about 250.
 pub const ROUNDS: usize = 2_048;
 
-/// What a node makes of a message of a comparison.
+/// A node's reply to one anti-entropy message.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Reply {
-    /// What the other one is to take in turn.
+    /// Messages for the other side to process.
     pub messages: Vec<Message>,
-    /// Records that were new or added something.
+    /// Number of records that were new or changed an existing record.
     pub repaired: u64,
-    /// Whether a limit left something out.
+    /// Whether a size limit truncated the reply.
     pub cut: bool,
-    /// Whether something that the other one has could not be taken.
+    /// Whether the replier could not accept some of the other side's records.
     pub lacks: bool,
-    /// The time there.
+    /// The replier's wall time.
     pub now: Timestamp,
 }
 
 impl Reply {
-    /// The reply of a node at its time.
+    /// Builds a reply from the local outcome and wall time.
     pub fn new(answer: Answer, now: Timestamp) -> Self {
         let Answer { messages, repaired, cut, lacks, .. } = answer;
         Self { messages, repaired: repaired as u64, cut, lacks, now }
     }
 }
 
-/// A comparison that is under way.
+/// An anti-entropy session in progress.
 #[derive(Debug)]
 pub struct Comparison {
     own: u64,
     with: u64,
     rounds: usize,
-    /// The last round was to see whether both are equal.
+    /// Whether the previous round was complete, so that this one only verifies equality.
     looked: bool,
     round: Round,
 }
@@ -56,34 +56,33 @@ struct Round {
     queue: VecDeque<Message>,
     steps: usize,
     mark: Mark,
-    /// The earliest time that the other one said.
+    /// The earliest wall time of either side in this round.
     theirs: Timestamp,
     equal: bool,
     cut: bool,
-    /// Something that this node has may not be at the other one.
+    /// Whether the peer may still lack some local records.
     left_out: bool,
     repaired: u64,
 }
 
 impl Comparison {
-    /// One of node `own` with the member `with`.
+    /// Creates a session between the local node `own` and the member `peer`.
     pub fn new(own: u64, with: u64) -> Self {
         Self { own, with, rounds: 0, looked: false, round: Round::default() }
     }
 
-    /// With whom.
     pub const fn with(&self) -> u64 {
         self.with
     }
 
-    /// Begins a round at wall time `now`.
+    /// Starts a round at wall time `now`.
     pub fn begin(&mut self, state: &ThreatState, now: Timestamp) {
         let queue = [anti_entropy::begin(state)].into();
         self.rounds += 1;
         self.round = Round { queue, mark: state.mark(now), theirs: now, ..Round::default() };
     }
 
-    /// What to send next; nothing when the round is over.
+    /// Returns the next message to send, or `None` when the round is over.
     pub fn message(&mut self) -> Option<Message> {
         let round = &mut self.round;
         let message = if round.steps < STEPS { round.queue.pop_front() } else { None };
@@ -91,8 +90,9 @@ impl Comparison {
         message
     }
 
-    /// Takes the reply to the last message, at steady time `now`. What this node has to take in
-    /// turn; none when the other one repairs both, and this comparison is over.
+    /// Handles the reply to the last message at monotonic time `now`. Returns the messages to
+    /// process locally, or `None` to end the session because the peer is already repairing both
+    /// sides.
     pub fn replied(
         &mut self,
         links: &mut Links,
@@ -107,7 +107,7 @@ impl Comparison {
         if round.steps == 1 {
             round.equal = reply.messages.is_empty();
             let lately = links.answered(self.with, now);
-            // Both begin when a link heals: the one with the lesser id repairs.
+            // Both sides start a sync when a link heals. The lower id wins.
             if !round.equal && self.with < self.own && lately {
                 return None;
             }
@@ -116,7 +116,7 @@ impl Comparison {
         Some(reply.messages)
     }
 
-    /// This node took a message of the other one, and this is its reply.
+    /// Records the local reply to one of the peer's messages.
     pub fn took(&mut self, reply: Reply) {
         let round = &mut self.round;
         round.queue.extend(reply.messages);
@@ -125,16 +125,16 @@ impl Comparison {
         round.left_out |= reply.cut;
     }
 
-    /// A round is over. Whether another one follows.
+    /// Ends a round and returns whether another should follow.
     pub fn end(&mut self, state: &mut ThreatState, links: &mut Links, now: Duration) -> bool {
         let round = &self.round;
         if round.queue.is_empty() && !round.left_out {
             state.told(self.with, round.mark, round.theirs);
         }
         links.compared(self.with, round.equal, now);
-        // Where nothing could be repaired, more of it would not help.
+        // Another round is pointless if this one repaired nothing.
         let more = round.repaired > 0 && (round.cut || !self.looked) && self.rounds < ROUNDS;
-        // Once more after the last repair, to see whether they are equal.
+        // Run one more round after the last repair to verify equality.
         self.looked = !round.cut;
         more
     }

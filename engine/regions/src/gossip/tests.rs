@@ -8,7 +8,7 @@ use threat::Timestamp;
 const EVERY: (Duration, Duration) = (Duration::from_secs(5), Duration::from_secs(10));
 const NOW: Duration = Duration::from_secs(100);
 
-/// Links to node 2, with which one comparison went through.
+/// Returns links to node 2 after one successful sync.
 fn links() -> Links {
     let mut links = Links::default();
     links.know(&[2].into());

@@ -1,33 +1,31 @@
-//! Refuses what a former owner sends.
+//! Fencing: rejects effects from former owners.
 
 use crate::control_log::Workloads;
 use crate::control_log::limits::WORKLOADS;
 use std::collections::BTreeMap;
 use threat::mutants::{Mutant, is_live};
 
-/// Workloads of which the epoch is remembered: all there can be, and as many that were removed.
+/// Maximum number of tracked workloads: all that can exist, and as many removed ones.
 pub const FENCED: usize = 2 * WORKLOADS;
 
-/// Why an effect is refused.
+/// The reason why the fence rejected an effect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused {
-    /// There is a later owner.
+    /// A later owner exists.
     #[error("stale epoch {given} of workload {workload}: the current one is {known}")]
     Stale {
-        /// Of which workload.
         workload: u32,
         /// The effect's epoch.
         given: u64,
-        /// The greatest epoch that was seen.
+        /// The greatest epoch seen.
         known: u64,
     },
-    /// It belongs to a workload that is not known, and there is no room to remember it. What
-    /// cannot be fenced is not let through.
+    /// The workload is unknown and cannot be tracked. The fence fails closed.
     #[error("workload {0} is not known, and {FENCED} others are")]
     Full(u32),
 }
 
-/// The greatest epoch of each workload that one receiver of effects has seen.
+/// The greatest epoch per workload that one receiver of effects has seen.
 #[derive(Clone, Debug, Default)]
 pub struct Fence {
     epochs: BTreeMap<u32, u64>,
@@ -35,11 +33,10 @@ pub struct Fence {
 }
 
 impl Fence {
-    /// Lets an effect through, or not. From the first effect of an epoch on, no earlier one gets
-    /// through.
+    /// Admits or rejects an effect. Once an epoch is admitted, all earlier ones are rejected.
     ///
     /// # Errors
-    /// [`Refused`]; it is counted.
+    /// Returns a [`FenceError`] and counts the rejection.
     pub fn admit(&mut self, workload: u32, epoch: u64) -> Result<(), Refused> {
         let answer = self.check(workload, epoch);
         match answer {
@@ -49,9 +46,9 @@ impl Fence {
         answer
     }
 
-    /// Takes note of what the log says by now, so that a former owner is refused before its
-    /// successor was heard. Workloads that were removed stay fenced while there is room; then the
-    /// one of the lowest epoch is forgotten first.
+    /// Updates the epochs from the control log, so that a former owner is rejected even before its
+    /// successor acts. Removed workloads stay fenced while there is room; the lowest epoch is
+    /// evicted first.
     pub fn learn(&mut self, log: &Workloads) {
         for (workload, known) in log.all() {
             let epoch = self.epochs.entry(*workload).or_default();
@@ -64,12 +61,12 @@ impl Fence {
         }
     }
 
-    /// The greatest epoch that was seen, by workload.
+    /// Returns the greatest epoch seen for each workload.
     pub const fn epochs(&self) -> &BTreeMap<u32, u64> {
         &self.epochs
     }
 
-    /// Effects that were refused.
+    /// Returns the number of rejected effects.
     pub const fn refused(&self) -> u64 {
         self.refused
     }

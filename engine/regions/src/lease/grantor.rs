@@ -1,4 +1,5 @@
-//! Acknowledges renewals so that no two owners of a workload may act at once.
+//! The leader's side of leases. It ensures that two owners of a workload never act at the same
+//! time.
 
 use super::{Renewal, Terms};
 use crate::control_log::Workloads;
@@ -7,58 +8,57 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use threat::mutants::{Mutant, is_live};
 
-/// What becomes of a renewal.
+/// The grantor's decision on a renewal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
-    /// To be told to the owner.
+    /// The lease is extended.
     Acknowledged,
-    /// The workload has another owner, or none, or this one gave it up.
+    /// The sender does not own the workload under this epoch, or has released the lease.
     NotTheOwner,
-    /// An earlier owner may still act; to be asked again after so long.
+    /// An earlier owner may still be acting. Retry after this delay.
     TooEarly(Duration),
 }
 
-/// What was granted for one workload.
+/// The grant state of one workload.
 #[derive(Clone, Copy, Debug)]
 struct Grant {
     epoch: u64,
-    /// From when on no earlier epoch may act.
+    /// The time from which no earlier epoch can act.
     free: Duration,
-    /// When this epoch was last acknowledged.
+    /// The time of this epoch's last acknowledgment.
     last: Option<Duration>,
     released: bool,
 }
 
 impl Grant {
-    /// When its owner, and those before it, have stopped at the latest.
+    /// Returns the time by which this owner and all earlier ones must have stopped.
     fn may_act_until(&self, lapse: Duration) -> Duration {
         self.last.map_or(self.free, |last| self.free.max(last + lapse))
     }
 }
 
-/// The consensus leader's part, for one term. It keeps nothing on disk: one that begins to lead
-/// takes every lease for one that was renewed just before.
+/// The lease grantor of the Raft leader, for one term. It persists nothing: a new leader assumes
+/// that every lease was just renewed.
 ///
-/// Owners go on when the leader changes. What a new one has to wait for is that owners of earlier
-/// epochs have stopped, and none of those was acknowledged after the current epoch was agreed on:
-/// whoever knows that epoch for as long as a lease need not wait.
+/// Owners keep acting across a leader change. The new leader only has to wait for owners of earlier
+/// epochs, and none of those was acknowledged after the current epoch was committed. A leader that
+/// has known the epoch for a full lease therefore need not wait.
 ///
-/// Each answer has to be confirmed: after a renewal arrived, a majority of the voters has to agree
-/// that this leader leads still, and then the answer is worked out from the state that was applied
-/// by then. One that was replaced without knowing it can then not acknowledge what was sent after
-/// its successor began to lead.
+/// Every decision must be linearizable. After a renewal arrives, a quorum must confirm the
+/// leadership, and the decision must use the state applied by then. A deposed leader thus cannot
+/// acknowledge a renewal that was sent after its successor took over.
 #[derive(Clone, Debug)]
 pub struct Grantor {
     terms: Terms,
-    /// From when on a workload may have an owner that was not known when it began to lead.
+    /// The earliest time for granting an epoch that was unknown when this term began.
     free: Duration,
-    /// By workload; no more than the log has.
+    /// Bounded by the workloads in the control log.
     grants: BTreeMap<u32, Grant>,
 }
 
 impl Grantor {
-    /// Begins to lead now. `known` are the epochs of workloads, as this node has applied them, and
-    /// since when it knows each.
+    /// Creates the grantor of a new leader. `known` holds each workload's applied epoch and the
+    /// time at which this node first saw it.
     pub fn new(now: Duration, terms: Terms, known: &BTreeMap<u32, (u64, Duration)>) -> Self {
         let grant = |(workload, (epoch, since)): (&u32, &(u64, Duration))| {
             let free = now.min(*since) + terms.lapse();
@@ -68,11 +68,11 @@ impl Grantor {
         Self { terms, free, grants: known.iter().map(grant).collect() }
     }
 
-    /// Forgets what was granted for workloads that the log has no more, but for how long their last
-    /// owners may act: the same entities may be of another workload then. To be called before the
-    /// renewals of a message are answered.
+    /// Drops the grants of removed workloads, but remembers how long their last owners may act,
+    /// because their entities may move to another workload. Call this before deciding a batch of
+    /// renewals.
     pub fn forget_removed(&mut self, log: &Workloads) {
-        // Both are in order: looking for each of them took as long as all answers.
+        // Both maps are sorted. Looking up each key took as long as deciding all renewals.
         let mut all = log.all().keys();
         if !self.grants.keys().all(|workload| all.any(|known| known == workload)) {
             let (lapse, free) = (self.terms.lapse(), &mut self.free);
@@ -86,8 +86,8 @@ impl Grantor {
         }
     }
 
-    /// Answers a renewal of `node`, by the applied state; see above for what to do before. `now`
-    /// is taken after that.
+    /// Decides a renewal from `node` against the applied state. Confirm leadership first, as the
+    /// type's documentation describes, and read `now` afterwards.
     pub fn renewal(
         &mut self,
         now: Duration,
@@ -110,7 +110,7 @@ impl Grantor {
         Answer::Acknowledged
     }
 
-    /// The owner of this epoch has stopped and will not act again, nor be acknowledged.
+    /// Records that the owner of this epoch has stopped for good. Its later renewals are rejected.
     pub fn release(&mut self, (workload, epoch): (u32, u64), log: &Workloads) {
         if log.all().get(&workload).is_some_and(|w| w.epoch >= epoch) {
             let known = self.grants.get(&workload).map(|g| g.epoch);
@@ -122,20 +122,20 @@ impl Grantor {
         }
     }
 
-    /// When the owner of a workload was last acknowledged; none since this leader began.
+    /// Returns the time of the owner's last acknowledgment in this term.
     pub fn last(&self, workload: u32) -> Option<Duration> {
         self.grants.get(&workload)?.last
     }
 
-    /// The grant of the epoch, begun when it is a new one.
+    /// Returns the grant for `epoch`, starting a new one if the epoch has advanced.
     fn grant(&mut self, workload: u32, epoch: u64) -> &mut Grant {
         let lapse = self.terms.lapse();
         let unknown = Grant { epoch, free: self.free, last: None, released: false };
         let grant = self.grants.entry(workload).or_insert(unknown);
         if grant.epoch < epoch {
-            // One that was not heard yet may have been acknowledged by the leader before; so may
-            // one of an epoch between, of which this node heard only after it began to lead: that
-            // an earlier one was released says nothing of it.
+            // The previous leader may have acknowledged an owner that this one has not heard from,
+            // or an intermediate epoch that this node learned of only after its election. The
+            // release of an earlier epoch does not cover those.
             let free = self.free.max(grant.may_act_until(lapse));
             *grant = Grant { epoch, free, last: None, released: false };
         }

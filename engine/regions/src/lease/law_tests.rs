@@ -1,5 +1,5 @@
-//! Never two owners at once: random schedules in which clocks drift, messages are late or lost,
-//! leaders change, owners are stopped or start again, and workloads move at any time.
+//! Checks mutual exclusion of owners under random schedules with clock drift, delayed and lost
+//! messages, leader changes, pauses, restarts and reassignments.
 
 use super::*;
 use crate::test_bench::Bench;
@@ -10,7 +10,7 @@ use threat::entropy::Rng;
 const NODES: u64 = 3;
 const WORKLOAD: u32 = 7;
 
-/// A message that arrives at a time.
+/// A message in flight.
 enum Message {
     Renewal(u64, Renewal),
     Acknowledged(u64, Renewal),
@@ -24,28 +24,28 @@ struct World {
     /// Rate and offset of each node's clock.
     clocks: Vec<(f64, f64)>,
     leases: Vec<Option<Lease>>,
-    /// True time until which a node is stopped.
+    /// The true time until which each node is paused.
     stopped: Vec<u64>,
-    /// Starts of all nodes.
+    /// Total number of node starts, used as the incarnation.
     starts: u64,
     leader: usize,
-    /// By node: the epoch that it knows, and since when by its clock.
+    /// Per node: the epoch that it knows, and the local time at which it learned it.
     known: Vec<BTreeMap<u32, (u64, Duration)>>,
     grantor: Grantor,
     terms: Terms,
     mail: Vec<(u64, Message)>,
     fence: Fence,
-    /// What got through the fence, in order.
+    /// The epochs of the effects that passed the fence, in order.
     effects: Vec<u64>,
     overlaps: usize,
     acted: usize,
 }
 
 impl World {
-    /// `believed` is the drift that the machines reckon with; clocks drift by up to 5%.
+    /// `assumed_drift` is the drift bound in the lease terms. The actual drift is up to 5%.
     fn new(seed: u64, believed: u32) -> Self {
         let mut rng = Rng::new(seed);
-        // Mostly at the edges: there it breaks.
+        // Favor the extremes, where violations occur.
         let edges = [0.95, 1.05, 1.0];
         let mut clock = || (edges[rng.below(3)], rng.range(0.0, 1e6));
         let clocks: Vec<_> = (0..NODES).map(|_| clock()).collect();
@@ -72,7 +72,7 @@ impl World {
         }
     }
 
-    /// One in ten is lost; most take milliseconds, some seconds.
+    /// Sends a message with 10% loss. Most take milliseconds, some take seconds.
     fn send(&mut self, now: u64, message: Message) {
         if !self.rng.chance(0.1) {
             let slow = if self.rng.chance(0.1) { 8_000.0 } else { 50.0 };
@@ -114,7 +114,7 @@ impl World {
     fn move_workload(&mut self, now: u64) {
         let new = self.rng.below(3);
         if self.rng.chance(0.3) {
-            // In peace: the old owner stops first and says so.
+            // Graceful handover: the old owner releases its lease first.
             let released: Vec<_> = self.leases.iter_mut().flatten().map(Lease::give_up).collect();
             for (workload, epoch) in released {
                 self.send(now, Message::Release(workload, epoch));
@@ -122,17 +122,18 @@ impl World {
         }
         let epoch = self.bench.assign(WORKLOAD, Some(new as u64));
         for node in 0..3 {
-            // Mostly at once, so that nothing is won by hearing it late; some are behind.
+            // Most nodes learn of it immediately, which is the worst case for the wait. Some lag.
             if self.rng.chance(0.9) {
                 let here = local(self.clocks[node], now);
                 self.known[node].insert(WORKLOAD, (epoch, here));
             }
         }
-        // Others do not hear of it: their leases lapse by themselves.
+        // Former owners are not notified; their leases just expire.
         self.leases[new] = Some(Lease::new(WORKLOAD, epoch, self.starts, self.terms));
     }
 
-    /// Its log says still what it owned; answers to its former life are on their way.
+    /// Restarts a node. It still owns the workload, and acknowledgments for its previous
+    /// incarnation may be in flight.
     fn start_again(&mut self, node: usize) {
         self.starts += 1;
         if let Some(lease) = &mut self.leases[node] {
@@ -145,7 +146,7 @@ impl World {
         if self.stopped[node] > now {
             return;
         }
-        // Some ask more often than they need, so that nothing is won by asking late.
+        // Sometimes renew early, so that the regular interval cannot hide a violation.
         let eager = self.rng.chance(0.05);
         let Some(lease) = &mut self.leases[node] else { return };
         let effect = lease.may_act(here).then_some(lease.epoch());
@@ -188,24 +189,24 @@ impl World {
     }
 }
 
-/// What a clock shows at a true time in milliseconds.
+/// Returns a clock's reading at true time `now`, in milliseconds.
 fn local((rate, offset): (f64, f64), now: u64) -> Duration {
     Duration::from_secs_f64((now as f64 * rate + offset) / 1e3)
 }
 
-/// What may happen around a leader, without the time in which nothing does: so courses are found
-/// in which work moves and the leader changes within moments.
+/// An event at the leader. Omitting idle time finds schedules in which reassignments and leader
+/// changes occur close together.
 #[derive(Clone, Copy, Debug)]
 enum Step {
-    /// The workload gets another owner.
+    /// The workload is reassigned.
     Moves,
-    /// Another node leads. It has not heard of the last so many owners.
+    /// A new leader takes over, unaware of this many of the latest owners.
     Leads(usize),
-    /// The owner asks to act for longer.
+    /// The owner renews its lease.
     Renews,
-    /// A former owner has heard that it is none, and says so, perhaps once more.
+    /// A former owner releases its lease, possibly again.
     Stops(usize),
-    /// So many milliseconds pass.
+    /// This many milliseconds elapse.
     Passes(u64),
 }
 
@@ -219,13 +220,13 @@ fn step() -> impl Strategy<Value = Step> {
     ]
 }
 
-/// Whether all owners that are acknowledged are so when nobody else may act.
+/// Returns whether every acknowledgment happens while no other owner may act.
 fn one_at_a_time(steps: &[Step]) -> bool {
     let (terms, mut bench) = (Terms::default(), Bench::of(&[(0, "a"), (1, "b")]));
     bench.define(WORKLOAD, "a", "b");
     let (mut now, ms) = (0, Duration::from_millis);
     let mut grantor = Grantor::new(ms(now), terms, &BTreeMap::new());
-    // All owners: their epochs, since when they are agreed on, and until when they may act.
+    // Per owner: the epoch, its commit time and the lease expiry.
     let mut owners: Vec<(u64, Duration, Duration)> = Vec::new();
     for step in steps {
         let of = |back: usize| owners.len().checked_sub(1 + back);
@@ -286,8 +287,8 @@ proptest! {
 fn schedules_reach_what_they_are_to_test() {
     let worlds: Vec<_> = (0..40).map(|seed| World::run(seed, 50)).collect();
     assert!(worlds.iter().all(|w| w.overlaps == 0));
-    // Owners do act most of the time, former ones are refused, and clocks that drift by more than
-    // is reckoned with are seen to do harm.
+    // The schedules are not vacuous: owners act most of the time, former owners get fenced, and
+    // drift beyond the assumed bound causes overlaps.
     let acted: usize = worlds.iter().map(|w| w.acted).sum();
     assert!(acted > 40 * 12_000 / 4, "{acted}");
     let refused: u64 = worlds.iter().map(|w| w.fence.refused()).sum();

@@ -20,12 +20,13 @@ fn the_sending_of_a_renewal_counts_and_not_its_answer() {
     lease.acknowledged(first);
     assert!(lease.may_act(ms(2_099)) && !lease.may_act(ms(2_100)));
     assert!(!lease.due(ms(599)) && lease.due(ms(600)));
-    // A later answer to an earlier renewal takes nothing away; a late answer gives what is left.
+    // A reordered acknowledgment does not shorten the lease, and a late one grants only the
+    // remainder.
     let (second, third) = (lease.renew(ms(600)).unwrap(), lease.renew(ms(1_100)).unwrap());
     lease.acknowledged(third);
     lease.acknowledged(second);
     assert_eq!(lease.remaining(ms(3_000)), ms(100));
-    // Of another epoch, or never sent.
+    // Acknowledgments for another epoch or an unsent renewal are ignored.
     lease.acknowledged(Renewal { epoch: 4, ..third });
     lease.acknowledged(Renewal { sequence: 99, ..third });
     assert_eq!(lease.remaining(ms(3_000)), ms(100));
@@ -71,7 +72,7 @@ fn a_new_owner_waits_until_the_old_lease_has_lapsed_by_any_clock() {
     let mut bench = bench();
     let mut grantor = Grantor::new(ms(0), terms, &BTreeMap::new());
     let old = Renewal { workload: 7, epoch: bench.assign(7, Some(1)), sequence: 0 };
-    // A new leader that does not know since when this is so waits in any case.
+    // A new leader that does not know the epoch's age always waits.
     let answer = grantor.renewal(ms(1_000), 1, old, bench.log.workloads());
     assert_eq!(answer, Answer::TooEarly(terms.lapse() - ms(1_000)));
     let answer = grantor.renewal(ms(10_000), 1, old, bench.log.workloads());
@@ -97,22 +98,23 @@ fn owners_go_on_when_the_leader_changes() {
     let mut grantor = Grantor::new(ms(10_000), terms, &known(ms(2_000)));
     let answer = grantor.renewal(ms(10_001), 1, old, bench.log.workloads());
     assert_eq!(answer, Answer::Acknowledged);
-    // The leader before may have acknowledged it, too: the next owner waits for that.
+    // The previous leader may have acknowledged the old owner, so the next owner waits.
     let mut grantor = Grantor::new(ms(10_000), terms, &known(ms(2_000)));
     let new = Renewal { epoch: bench.assign(7, Some(2)), ..old };
     let answer = grantor.renewal(ms(10_001), 2, new, bench.log.workloads());
     assert_eq!(answer, Answer::TooEarly(terms.lapse() - ms(1)));
 }
 
-/// A leader that had not heard of an epoch when it began to lead must not take the release of the
-/// one before for the end of it.
+/// A leader that was elected without knowing an epoch must not treat the release of the preceding
+/// epoch as covering it.
 #[test]
 fn the_release_of_an_epoch_says_nothing_of_later_ones() {
     let (terms, mut bench) = (Terms::default(), bench());
     let first = bench.assign(7, Some(1));
     let known = BTreeMap::from([(7, (first, ms(2_000)))]);
     let mut grantor = Grantor::new(ms(10_000), terms, &known);
-    // The leader before assigned it to node 2, and acknowledged that just before it was cut off.
+    // The previous leader assigned the workload to node 2 and acknowledged it just before a
+    // partition.
     bench.assign(7, Some(2));
     grantor.release((7, first), bench.log.workloads());
     let third = Renewal { workload: 7, epoch: bench.assign(7, Some(1)), sequence: 0 };
@@ -145,7 +147,7 @@ fn nobody_waits_for_one_that_gave_up() {
     assert_eq!(grantor.renewal(ms(5_001), 1, old, bench.log.workloads()), Answer::NotTheOwner);
     let new = Renewal { epoch: bench.assign(7, Some(2)), ..old };
     assert_eq!(grantor.renewal(ms(5_002), 2, new, bench.log.workloads()), Answer::Acknowledged);
-    // A late repetition of the release takes nothing from the new owner.
+    // A duplicate release does not affect the new owner.
     grantor.release((7, old.epoch), bench.log.workloads());
     assert_eq!(grantor.renewal(ms(5_003), 2, new, bench.log.workloads()), Answer::Acknowledged);
 }
@@ -177,7 +179,7 @@ fn a_fence_lets_nothing_through_that_it_cannot_remember() {
         fence.admit(workload, u64::from(workload)).unwrap();
     }
     assert_eq!(fence.admit(7, 9_999), Err(Refused::Full(7)));
-    // What the log knows finds room: what was removed longest ago goes.
+    // Workloads in the log always fit: the oldest removed one is evicted.
     bench.assign(7, Some(1));
     fence.learn(bench.log.workloads());
     assert_eq!((fence.admit(7, 9_999), fence.epochs().len()), (Ok(()), FENCED));

@@ -1,40 +1,38 @@
-//! What nodes measure of a bundle on trial, and when that counts as a regression.
+//! Measurements of a candidate bundle, and the regression test applied to them.
 
 use super::limits::{
     ALARMS, LACKING, LATE, MIN_BATCHES, MIN_ROWS, ONE_SIDED, OVER_BUDGET, SLOW_MICROS, SLOWER, Z,
 };
 use serde::{Deserialize, Serialize};
 
-/// What is accepted.
+/// The thresholds of the regression test.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Settings {
-    /// Share of benign events that the budget lets be taken for threats.
+    /// The false positive budget, as a fraction of benign events.
     pub budget: f64,
 }
 
-/// The same rows judged under a bundle and under what it replaces, on one thread.
+/// Results of scoring the same rows with the candidate and the baseline, on one thread.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Pairs {
-    /// Rows.
     pub rows: u64,
-    /// Alarms under both.
+    /// Alarms raised by both.
     pub both: u64,
-    /// Alarms under the bundle alone.
+    /// Alarms raised only by the candidate.
     pub new: u64,
-    /// Alarms under the other alone.
+    /// Alarms raised only by the baseline.
     pub gone: u64,
-    /// Rows that lack votes under the bundle.
+    /// Rows with missing votes under the candidate.
     pub lacking: u64,
-    /// Rows that lack votes under the other.
+    /// Rows with missing votes under the baseline.
     pub lacked: u64,
-    /// Microseconds that the bundle took.
+    /// The candidate's scoring time in microseconds.
     pub micros: u64,
-    /// Microseconds that the other took.
+    /// The baseline's scoring time in microseconds.
     pub took: u64,
 }
 
 impl Pairs {
-    /// Adds what others measured.
     pub fn add(&mut self, more: &Self) {
         let sum = |a: &mut u64, b: u64| *a = a.saturating_add(b);
         sum(&mut self.rows, more.rows);
@@ -47,7 +45,7 @@ impl Pairs {
         sum(&mut self.took, more.took);
     }
 
-    /// As fields of a JSON object, for the evidence of a step.
+    /// Formats the counts as JSON object fields, for the evidence of a step.
     pub fn told(&self) -> String {
         let Self { rows, both, new, gone, lacking, lacked, .. } = self;
         let each = |micros: u64| micros / (*rows).max(1);
@@ -60,21 +58,19 @@ impl Pairs {
     }
 }
 
-/// Verdicts that counted.
+/// Counts of production verdicts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
-    /// Rows judged.
     pub rows: u64,
-    /// Those that the models call threats.
+    /// Rows that the models flagged.
     pub alarms: u64,
-    /// Batches, or parts of them.
+    /// Batches or partial batches.
     pub batches: u64,
-    /// Those whose verdicts came late.
+    /// Batches whose verdicts were late.
     pub late: u64,
 }
 
 impl Live {
-    /// Adds what others measured.
     pub fn add(&mut self, more: &Self) {
         self.rows = self.rows.saturating_add(more.rows);
         self.alarms = self.alarms.saturating_add(more.alarms);
@@ -83,40 +79,38 @@ impl Live {
     }
 }
 
-/// What a node measured of a bundle since it came to its stage.
+/// One node's measurements of a bundle since its last stage change.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
-    /// The bundle.
     pub version: u64,
-    /// The log index of its last step, as the node has applied it.
+    /// The log index of the last stage change that the node has applied.
     pub since: u64,
-    /// Whether the node uses it now.
+    /// Whether the node currently uses the bundle.
     pub uses: bool,
-    /// Beside what it replaces.
+    /// The comparison with the baseline.
     pub pairs: Pairs,
-    /// Verdicts made with it.
+    /// Verdicts produced with this bundle.
     pub with: Live,
-    /// Verdicts made with another.
+    /// Verdicts produced with another bundle.
     pub without: Live,
 }
 
-/// What the nodes of a region measured.
+/// The combined measurements of one region's nodes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Sums {
-    /// Nodes of the region.
     pub nodes: usize,
-    /// Those that use it.
+    /// Number of nodes that use the bundle.
     pub using: usize,
-    /// Beside what it replaces.
+    /// The comparison with the baseline.
     pub pairs: Pairs,
-    /// Verdicts made with it.
+    /// Verdicts produced with this bundle.
     pub with: Live,
-    /// Verdicts made with another.
+    /// Verdicts produced with another bundle.
     pub without: Live,
 }
 
 impl Sums {
-    /// Adds a node, with its report if it has sent one.
+    /// Counts a node, and adds its report if it sent one.
     pub fn add(&mut self, report: Option<&Report>) {
         self.nodes += 1;
         if let Some(report) = report {
@@ -128,9 +122,8 @@ impl Sums {
     }
 }
 
-/// The range that a share lies in, by Wilson's score interval (Wilson: "Probable inference, the law
-/// of succession, and statistical inference", JASA 1927): it holds for shares of nothing and of
-/// all, too.
+/// Returns the Wilson score interval of a proportion (Wilson: "Probable inference, the law of
+/// succession, and statistical inference", JASA 1927). It remains valid for proportions of 0 and 1.
 fn range(some: u64, all: u64) -> (f64, f64) {
     if all == 0 {
         return (0.0, 1.0);
@@ -150,8 +143,8 @@ fn high(some: u64, all: u64) -> f64 {
     range(some, all).1
 }
 
-/// Why a bundle does worse in a region, as fields of a JSON object; nothing as long as that is not
-/// clear. `live` has the verdicts of the region where it is in use, and those of all others.
+/// Returns the evidence of a significant regression in a region, as JSON object fields. For a
+/// canary region, `live` holds its production verdicts and those of all other regions.
 pub fn regression(
     settings: &Settings,
     pairs: &Pairs,
@@ -167,7 +160,7 @@ pub fn regression(
         if low(lacking, rows) > LACKING + high(lacked, rows) {
             return because("votes are missing");
         }
-        // What it replaces may be nothing, which takes no time.
+        // There may be no baseline, in which case its time is zero.
         let before = took.max(rows.saturating_mul(SLOW_MICROS) / SLOWER);
         if micros > before.saturating_mul(SLOWER) {
             return because("scoring is slow");
@@ -180,8 +173,8 @@ pub fn regression(
             format!("\"judged\":{rows},\"alarms\":{alarms},\"batches\":{batches},\"late\":{late}");
         Some(format!("\"why\":\"{why}\",{numbers}"))
     };
-    // An attack on this region alone raises both bundles' alarms: where rows were judged under
-    // both, other regions say nothing.
+    // An attack on this region alone raises the alarms of both bundles, so compare with other
+    // regions only when there are too few paired rows.
     if rows < MIN_ROWS && own.rows >= MIN_ROWS {
         let elsewhere =
             if others.rows >= MIN_ROWS { high(others.alarms, others.rows) } else { 0.0 };

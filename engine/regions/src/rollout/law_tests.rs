@@ -1,4 +1,4 @@
-//! What holds whatever comes in which order.
+//! Rollout invariants under arbitrary event orders.
 
 use super::*;
 use crate::control_log::Reply;
@@ -8,16 +8,14 @@ use proptest::prelude::*;
 const SETTINGS: Settings = Settings { budget: 1e-5 };
 const NODES: [(u64, &str); 5] = [(1, "eu"), (2, "eu"), (3, "us"), (4, "us"), (5, "ap")];
 
-/// Something that happens.
 #[derive(Clone, Debug)]
 enum Happens {
-    /// A node is ready with a bundle.
     Ready { bundle: usize, node: u64 },
-    /// A node has judged so many more rows.
+    /// A node scores this many more rows.
     Rows { node: u64, rows: u64 },
-    /// A report is lost with the leader that had it.
+    /// The leader changes and loses its rollout state.
     NewLeader,
-    /// Time goes by, and the leader acts.
+    /// Time advances and the leader runs one step.
     Step { seconds: u64 },
 }
 
@@ -30,12 +28,12 @@ fn happens() -> impl Strategy<Value = Happens> {
     ]
 }
 
-/// A cluster whose nodes measure what is true of three bundles, the second of which is poisoned.
+/// A cluster that reports accurate measurements of three bundles, the second of which is poisoned.
 struct World {
     bench: Bench,
     machine: Controller,
     now: u64,
-    /// By node, bundle and stage: rows judged.
+    /// Rows scored, by node, bundle and stage.
     rows: BTreeMap<(u64, u64, u64), u64>,
     versions: Vec<u64>,
 }
@@ -94,7 +92,7 @@ impl World {
                 let now = Duration::from_secs(self.now);
                 let reports = self.reports();
                 for command in self.machine.step(now, &self.bench.log, &reports) {
-                    // None of them is refused: the bench looks.
+                    // The bench asserts that no command is rejected.
                     self.bench.run(command);
                 }
             }
@@ -126,7 +124,7 @@ proptest! {
             prop_assert!(active <= 1 && tried <= 1, "{stages:?}");
             prop_assert_ne!(world.stage(1), &Stage::Active);
         }
-        // Whatever was before: in time poison is taken back and one that is good is active.
+        // Liveness: the poisoned bundle is eventually rolled back, and a good one becomes active.
         for _ in 0..12 {
             for node in 1..=5 {
                 for bundle in 0..3 {

@@ -1,4 +1,4 @@
-//! The machine, case by case.
+//! Scenario tests of the rollout controller.
 
 use super::*;
 use crate::test_bench::Bench;
@@ -71,7 +71,7 @@ fn a_good_bundle_goes_all_the_way_by_itself_and_no_faster_than_its_evidence() {
     let good = Pairs { rows: SHADOW_ROWS, both: 3, new: 1, gone: 1, ..Pairs::default() };
     reports.insert(1, vec![report(&bench, version, good)]);
     assert_eq!(step(&mut machine, 2, &mut bench, &reports), 1);
-    // The smallest region that is ready as a whole.
+    // The smallest fully ready region.
     assert_eq!(stage(&bench, version), Stage::Canary("ap".into()));
     assert_eq!(step(&mut machine, 100, &mut bench, &reports), 0);
     assert_eq!(step(&mut machine, 200, &mut bench, &reports), 0, "it has judged nothing");
@@ -80,7 +80,7 @@ fn a_good_bundle_goes_all_the_way_by_itself_and_no_faster_than_its_evidence() {
     reports.insert(5, vec![used]);
     assert_eq!(step(&mut machine, 201, &mut bench, &reports), 1);
     assert_eq!(stage(&bench, version), Stage::Active);
-    // The flag goes when the way is at its end.
+    // The flag is cleared when the rollout ends.
     assert_eq!(step(&mut machine, 202, &mut bench, &reports), 1);
     assert!(bench.log.settings().flags().is_empty());
     assert_eq!(step(&mut machine, 203, &mut bench, &reports), 0);
@@ -136,7 +136,8 @@ fn what_does_worse_is_taken_back_from_every_stage() {
             assert_eq!(bench.log.bundles().active(), Some(first));
             let (.., told) = bench.log.bundles().all()[&version].steps.last().unwrap();
             assert!(told.contains(why) && told.contains("\"region\":\"ap\""), "{told}");
-            // Put into shadow again, it would not go on by itself.
+            // The flag is cleared, so a return to shadow would not promote the bundle
+            // automatically.
             step(&mut machine, 1, &mut bench, &reports);
             assert!(bench.log.settings().flags().is_empty());
         }
@@ -173,7 +174,7 @@ fn what_is_late_or_alarms_more_than_other_regions_is_taken_back() {
         canary(&mut bench, version);
         let own = Report { uses: true, with, ..report(&bench, version, Pairs::default()) };
         let other = Report { without: calm, ..report(&bench, version, Pairs::default()) };
-        // In a region that does not use it, numbers like these say nothing of it.
+        // The same numbers from a non-canary region are ignored.
         let elsewhere = Reports::from([(1, vec![own])]);
         assert_eq!(step(&mut machine, 0, &mut bench, &elsewhere), 0);
         let reports = Reports::from([(5, vec![own]), (1, vec![other])]);
@@ -196,7 +197,7 @@ fn an_attack_that_both_see_and_single_differences_are_no_regression() {
     for pairs in fine {
         assert_eq!(regression(&SETTINGS, &pairs, None), None, "{pairs:?}");
     }
-    // With an active bundle's alarms in other regions an attack here alone is none, either.
+    // An attack on the canary region alone is not a regression either.
     let attacked = Live { rows: 1_000, alarms: 500, ..Live::default() };
     let both = Pairs { rows: 200, both: 100, ..Pairs::default() };
     assert_eq!(regression(&SETTINGS, &both, Some((&attacked, &Live::default()))), None);
@@ -211,7 +212,7 @@ fn what_was_measured_in_another_stage_says_nothing() {
     bench.run(Command::CanaryBundle { version, region: "eu".into(), evidence: "".into() });
     let reports = Reports::from([(1, vec![old]), (77, vec![old])]);
     assert_eq!(step(&mut machine, 0, &mut bench, &reports), 0);
-    // Nor does what a node says that is not of the cluster.
+    // Reports from non-members are ignored too.
     let new = report(&bench, version, alarming(1_000));
     assert_eq!(step(&mut machine, 0, &mut bench, &Reports::from([(77, vec![new])])), 0);
 }

@@ -1,41 +1,47 @@
-//! Garbage collection of closed threats.
+//! Garbage collection of closed findings.
 //!
-//! A node that does not know that a threat was closed would bring it back open. So nodes agree on a
-//! **floor** in the control log ([`Floor`]): a time, the retention before now. Records that were
-//! closed and last changed at or before it are removed, and leave a **tombstone** of a few bytes:
-//! that the threat was closed, and when. Nodes exchange records only while their floors are equal
-//! (a node that is behind reads the log first), so digests from before and after a removal are
-//! never compared.
+//! A node that missed the closing of a finding would resurrect it as open. Nodes therefore commit a
+//! **floor** to the control log ([`GcFloor`]): a time one retention period in the past. Closed
+//! records last changed at or before the floor are removed and leave a **tombstone** of a few bytes
+//! with the time of closing. Nodes exchange records only while their floors are equal (a lagging
+//! node reads the log first), so digests from before and after a removal are never compared.
 //!
-//! Why nothing comes back. A node that sends a removed threat in its earlier state, after a year of
-//! absence or from a backup, meets a tombstone: the threat is closed again, as if just after the
-//! floor, all nodes learn of it, and the next floor removes it. A status that is newer than the
-//! tombstone wins. (Deletion certificates: Demers et al., "Epidemic algorithms for replicated
-//! database maintenance", PODC 1987, which keep them dormant at few nodes; here they are small
-//! enough to be kept by all.)
+//! # No resurrection
 //!
-//! Why no change by an analyst is lost. A node counts its changes, keeps with each record the
-//! number of its last change, and notes for each other node up to which number that one has all of
-//! it on its disk: it does when a comparison went through ([`ThreatState::told`]). It removes a
-//! record only if each member has it as it is (causal stability: Baquero, Almeida, Shoker, "Making
-//! operation-based CRDTs operation-based", 2014). One that some member may lack is *lifted*
-//! instead: its close counts as made just after the floor, and the next floor finds it again.
+//! If a node sends an old version of a removed finding, after a year offline or from a backup, the
+//! tombstone closes it again as of just after the floor. All nodes learn of that, and the next
+//! floor removes it. A status newer than the tombstone wins. These are the death certificates of
+//! Demers et al., "Epidemic algorithms for replicated database maintenance", PODC 1987. The paper
+//! keeps them dormant on a few nodes; here they are small enough for every node.
 //!
-//! A dead node must not hold up collection for ever. So the floor names who is **away**: a member
-//! that does not answer the leader, and that lacks what the leader knew at the floor. Others do not
-//! wait for it. Whatever it has when it is back merges as if it had not been away, but that its own
-//! closed threats go at once: a close that is lifted would win over later changes by others. An
-//! absence can lose two things: changes of removed threats other than their close, and that a
-//! threat was reopened before the floor, where others had closed it and lifted that.
+//! # No lost triage updates
 //!
-//! Choosing the floor, and who is away, affects liveness and not safety. It takes the earliest of
-//! the times at which members that answer had all of it, by the clocks of both, so that one wrong
-//! clock does not collect early.
+//! A node numbers its changes and stores the latest sequence number with each record. After a
+//! complete sync, it records the sequence number up to which the peer has everything on disk
+//! ([`FindingReplica::record_ack`]). It removes a record only once every member has its current
+//! version (causal stability: Baquero, Almeida, Shoker, "Making operation-based CRDTs
+//! operation-based", 2014). A record that some member may lack is *lifted* instead: its closing is
+//! restamped to just after the floor, and the next floor reconsiders it.
 //!
-//! Not covered: a threat comes back if its tombstone is gone from all nodes. Each keeps a million
-//! ([`limits::TOMBSTONES`]) and loses them with its disk.
+//! # Absent members
 //!
-//! [`limits::TOMBSTONES`]: super::limits::TOMBSTONES
+//! A dead node must not block collection forever, so the floor lists the members that are **away**:
+//! those that do not respond to the leader and lack the leader's state as of the floor. Other nodes
+//! do not wait for them. A returning member merges normally, except that it removes its own closed
+//! findings immediately, because a lifted closing would override later changes by others. An
+//! absence can lose two things: changes to removed findings other than their closing, and a
+//! reopening before the floor if others closed the finding and lifted that.
+//!
+//! The choice of the floor and of the away set affects liveness, not safety. The floor is based on
+//! the earliest time at which the reachable members were fully synced, using the earlier of both
+//! clocks, so one wrong clock cannot cause early collection.
+//!
+//! # Limitation
+//!
+//! A finding can return once its tombstone is gone from all nodes. Each node retains a million
+//! ([`limits::MAX_TOMBSTONES`]) and loses them with its disk.
+//!
+//! [`limits::MAX_TOMBSTONES`]: super::limits::MAX_TOMBSTONES
 
 use super::limits::FLOOR_STEPS;
 use super::{Kept, Record, Status, ThreatState, hash};
@@ -49,22 +55,22 @@ use std::time::Duration;
 use threat::mutants::{Mutant, is_live};
 use threat::{Text, ThreatId, Timestamp};
 
-/// Below what closed records are gone, as all agree.
+/// The committed garbage collection horizon.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Floor {
-    /// What was closed and last spoken of then or before is gone.
+    /// Closed records last triaged at or before this time are removed.
     pub at: Timestamp,
-    /// Members that were not waited for.
+    /// Members that collection does not wait for.
     pub away: BTreeSet<u64>,
 }
 
 impl Floor {
-    /// The flag of the control log that has it. Nobody sets it but [`Command::RaiseFloor`].
+    /// The control log flag that stores the floor. Only [`Command::RaiseFloor`] may set it.
     ///
     /// [`Command::RaiseFloor`]: crate::control_log::Command::RaiseFloor
     pub const FLAG: &str = "threats.floor";
 
-    /// The floor that is agreed on, if any is.
+    /// Returns the committed floor, if any.
     pub fn of(settings: &Settings) -> Option<Self> {
         let (at, away) = settings.flags().get(Self::FLAG)?.split_once(' ')?;
         let away = away.split(',').filter(|id| !id.is_empty()).map(str::parse);
@@ -74,32 +80,30 @@ impl Floor {
         })
     }
 
-    /// The value of its flag.
+    /// Formats the floor as a flag value.
     pub(crate) fn text(&self) -> Text {
         let away: Vec<String> = self.away.iter().map(u64::to_string).collect();
         format!("{} {}", self.at.micros(), away.join(",")).into()
     }
 }
 
-/// Up to where another node has all that is known here on its disk.
+/// The point up to which a peer has persisted all local changes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Told {
-    /// The number of the last change that it has.
+    /// The sequence number of the last change that the peer has.
     sequence: u64,
-    /// When it had it, by the earlier of both clocks.
+    /// The time of the sync, by the earlier of the two clocks.
     at: Timestamp,
 }
 
-/// What has to be stored beside the records, with them or after them.
+/// Garbage collection metadata. It must be persisted with or after the records.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
-    /// The floor, if there was any.
     floor: Option<Timestamp>,
-    /// By node.
     told: BTreeMap<u64, Told>,
 }
 
-/// Where a state was when a comparison began.
+/// The position of a replica at the start of a sync round.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Mark {
     sequence: u64,
@@ -107,61 +111,58 @@ pub struct Mark {
     at: Timestamp,
 }
 
-/// What became of records by collection, since the start.
+/// Garbage collection counters since startup.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Collected {
-    /// Closed, and removed since all have them.
+    /// Closed records that were removed because all members have them.
     pub collected: u64,
-    /// Closed, and kept for one more floor since not all have them.
+    /// Closed records retained for one more floor because some member may lack them.
     pub kept: u64,
-    /// Threats that came back after their removal, from other nodes or from old events, and were
-    /// closed again.
+    /// Removed findings that reappeared, from peers or old events, and were closed again.
     pub closed_again: u64,
-    /// Told by others although they lie below the floor, and refused.
+    /// Records rejected for being below the floor.
     pub below: u64,
 }
 
-/// What has to be stored of removed threats: when each was closed, or nothing for one that is there
-/// again.
+/// Tombstone changes to persist: the closing stamp, or `None` to delete the tombstone.
 pub type Tombstones = BTreeMap<ThreatId, Option<Stamp>>;
 
-/// Where collection stands.
+/// The garbage collection state of a replica.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Collection {
     pub floor: Option<Timestamp>,
-    /// The number of the last change.
+    /// The sequence number of the last change.
     pub sequence: u64,
     told: BTreeMap<u64, Told>,
-    /// When threats were closed that are removed.
+    /// The closing stamp of each removed finding.
     tombstones: BTreeMap<ThreatId, Stamp>,
-    /// What changed of that and is not on the disk.
+    /// Tombstone changes that have not been persisted.
     buried: Tombstones,
     unstored: bool,
     stored: Option<Timestamp>,
     pub counts: Collected,
 }
 
-/// Seconds between two times at which notes are stored that say nothing but a later time.
+/// Minimum seconds between metadata writes that only advance the acknowledgment times.
 const STORE_AGAIN_SECS: f64 = 600.0;
 
 impl ThreatState {
-    /// Below what closed records are gone here.
+    /// Returns the floor that this replica has applied.
     pub const fn floor(&self) -> Option<Timestamp> {
         self.collection.floor
     }
 
-    /// What became of records by collection.
     pub const fn collected(&self) -> Collected {
         self.collection.counts
     }
 
-    /// Where the state is at wall time `now`.
+    /// Returns the replica's position at wall time `now`.
     pub const fn mark(&self, now: Timestamp) -> Mark {
         Mark { sequence: self.collection.sequence, floor: self.collection.floor, at: now }
     }
 
-    /// Notes that a node has on its disk all that was known here at a mark: a comparison that began
-    /// then went through with nothing left out. `theirs` is that node's wall time when it began.
+    /// Records that `node` has persisted everything up to `mark`, because a sync round that started
+    /// there completed without omissions. `theirs` is the peer's wall time at the start.
     pub fn told(&mut self, node: u64, mark: Mark, theirs: Timestamp) {
         let own = &mut self.collection;
         if mark.floor != own.floor {
@@ -173,8 +174,8 @@ impl ThreatState {
         own.unstored |= late || before.is_none_or(|b| b.sequence != told.sequence);
     }
 
-    /// The floor to be agreed on next, of those that lie `retention` back; none when it would be of
-    /// no use, or when a member that answers is not known to have all of it yet.
+    /// Returns the next floor to propose, at least `retention` in the past. Returns `None` if it
+    /// would advance too little or collect nothing, or if a reachable member has never synced.
     pub fn next_floor(
         &self,
         now: Timestamp,
@@ -200,15 +201,15 @@ impl ThreatState {
         Some(Floor { at, away })
     }
 
-    /// Moves to a floor that is agreed on, as the node `me` of these members; false when it is
-    /// there already.
+    /// Applies a committed floor on node `me`. Returns `false` if the replica is already at or past
+    /// it.
     pub fn advance(&mut self, floor: &Floor, me: u64, members: &BTreeSet<u64>) -> bool {
         if self.floor() >= Some(floor.at) {
             return false;
         }
         let others = members.iter().filter(|id| **id != me && !floor.away.contains(id));
         let told = others.map(|id| self.collection.told.get(id).map(|told| told.sequence));
-        // Absent is less than any number.
+        // A member that never synced yields `None`, which sorts below every sequence number.
         let has = told.min().unwrap_or(Some(u64::MAX));
         let has = if is_live(Mutant::ClosedRemovedEarly) { Some(u64::MAX) } else { has };
         let below = self.records.iter().filter(|(_, kept)| is_below(&kept.record, floor.at));
@@ -218,8 +219,8 @@ impl ThreatState {
         self.collection.unstored = true;
         let away = floor.away.contains(&me);
         for (id, all_have_it) in below {
-            // Who was away does not know what was said meanwhile, and must not lift its word over
-            // that. Others may have these open still: the tombstone closes them.
+            // An away node has missed later updates and must not lift its closing over them. If
+            // peers still have the finding open, the tombstone closes it.
             if all_have_it || away {
                 self.collection.counts.collected += 1;
                 self.bury(id);
@@ -243,7 +244,7 @@ impl ThreatState {
         Some(*kept)
     }
 
-    /// Removes a closed record for good.
+    /// Removes a closed record and leaves a tombstone.
     fn bury(&mut self, id: ThreatId) {
         let Some(kept) = self.take_out(id) else { return };
         self.changed.remove(&id);
@@ -257,7 +258,7 @@ impl ThreatState {
     fn lift(&mut self, id: ThreatId, floor: Timestamp) {
         let Some(Kept { mut record, .. }) = self.take_out(id) else { return };
         record.lift(floor);
-        // A record that had bytes has them.
+        // Cannot fail: the record was encoded before.
         let Ok((hash, bytes)) = hash(&self.key, &record) else { return };
         self.collection.sequence += 1;
         let sequence = self.collection.sequence;
@@ -268,8 +269,8 @@ impl ThreatState {
         self.unstored.insert(id);
     }
 
-    /// A record that is not known here, closed if it is one that was removed as closed and nobody
-    /// said since where the work on it stands; whether it was.
+    /// Closes an incoming record if it has a tombstone and no newer status. Also returns whether it
+    /// did.
     pub(super) fn close_again<'a>(&self, record: Cow<'a, Record>) -> (Cow<'a, Record>, bool) {
         let closed = self.collection.tombstones.get(&record.id);
         let said = record.handling().and_then(|handling| handling.status.stamp());
@@ -286,8 +287,8 @@ impl ThreatState {
         }
     }
 
-    /// A record that may have been removed is there again. What was `closed` here anew others have
-    /// to be told, whoever brought it.
+    /// Deletes the tombstone of a reinserted record. If the record was `closed` again here, queues
+    /// it for all peers, regardless of its origin.
     pub(super) fn unearthed(&mut self, id: ThreatId, closed: bool) {
         if self.collection.tombstones.remove(&id).is_some() {
             self.collection.buried.insert(id, None);
@@ -298,7 +299,7 @@ impl ThreatState {
         }
     }
 
-    /// Keeps no more tombstones than there is room for, those of what was closed last.
+    /// Evicts the tombstones with the oldest closing stamps until the limit is met.
     fn forget_oldest(&mut self) {
         let tombstones = &mut self.collection.tombstones;
         let over = tombstones.len().saturating_sub(self.limits.tombstones);
@@ -313,7 +314,7 @@ impl ThreatState {
         }
     }
 
-    /// Goes on from what was stored, before any record is restored.
+    /// Loads the persisted garbage collection state. Call this before restoring any record.
     pub fn resume(&mut self, marks: Marks, tombstones: BTreeMap<ThreatId, Stamp>) {
         let last = marks.told.values().map(|told| told.sequence).max();
         self.collection.sequence = self.collection.sequence.max(last.unwrap_or_default());
@@ -321,13 +322,13 @@ impl ThreatState {
         self.collection.tombstones = tombstones;
     }
 
-    /// What changed of removed threats. It is to be stored before records are: what is known of
-    /// each of them leaves the disk, and its tombstone is written or leaves, too.
+    /// Dequeues the tombstone changes, which must be persisted before the records. For each id,
+    /// delete the stored record and then write or delete the tombstone.
     pub fn take_buried(&mut self) -> Tombstones {
         std::mem::take(&mut self.collection.buried)
     }
 
-    /// What is to be stored beside the records of [`Self::take_unstored`], if it changed.
+    /// Returns the metadata to persist with the records from [`Self::take_dirty`], if it changed.
     pub fn take_marks(&mut self) -> Option<Marks> {
         let own = &mut self.collection;
         if !std::mem::replace(&mut own.unstored, false) {
@@ -338,8 +339,9 @@ impl ThreatState {
     }
 }
 
-/// Whether a record is closed and was last spoken of at a time or before. The join of two that are
-/// not is not, either: who closed it last is one of them.
+/// Returns whether a record is closed and was last triaged at or before `at`. Merging two records
+/// that are not below the floor cannot produce one that is, because the winning status comes from
+/// one of them.
 pub(super) fn is_below(record: &Record, at: Timestamp) -> bool {
     (record.status() == Status::Closed || is_live(Mutant::OpenRemovedToo))
         && record.handling().and_then(super::Handling::last).is_some_and(|last| last.wall <= at)

@@ -1,5 +1,5 @@
-//! Analysts' changes to a threat: status, assignee, classification and severity as last-writer-wins
-//! registers.
+//! The triage state of a finding: status, assignee, classification and severity, as
+//! last-writer-wins registers.
 
 use crate::clock::{self, Stamp};
 use crdts::{CvRDT, LWWReg};
@@ -7,19 +7,19 @@ use serde::{Deserialize, Serialize};
 use threat::mutants::{Mutant, is_live};
 use threat::{Classification, Severity, Text, Timestamp};
 
-/// Where the work on a threat stands.
+/// The triage status of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
-    /// Nobody looked at it yet.
+    /// Not yet triaged.
     Open,
-    /// Somebody works on it.
+    /// Under investigation.
     InProgress,
-    /// Nothing more is to be done.
+    /// No further action is needed.
     Closed,
 }
 
-/// A value of which the last write stands; empty until the first.
+/// A last-writer-wins register that is empty until the first write.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Register<V>(Option<LWWReg<V, Stamp>>);
 
@@ -30,24 +30,23 @@ impl<V> Default for Register<V> {
 }
 
 impl<V: Clone + PartialEq> Register<V> {
-    /// Writes a value. A stamp that is not newer than the last one's changes nothing.
+    /// Writes a value if `stamp` is newer than the current one, and returns whether it did.
     pub fn set(&mut self, value: V, stamp: Stamp) -> bool {
         self.join(&Self(Some(LWWReg { val: value, marker: stamp })))
     }
 
-    /// The value, and when and by whom it was written.
     pub fn get(&self) -> Option<&V> {
         self.0.as_ref().map(|r| &r.val)
     }
 
-    /// When and by whom it was written.
+    /// Returns the stamp of the last write.
     pub fn stamp(&self) -> Option<Stamp> {
         self.0.as_ref().map(|r| r.marker)
     }
 
-    /// Takes the other's value if it is newer; whether it was.
+    /// Adopts the other register's value if it is newer, and returns whether it did.
     ///
-    /// Stamps are unique ([`crate::clock`]), so that equal ones have equal values.
+    /// Stamps are unique ([`crate::clock`]), so equal stamps imply equal values.
     pub fn join(&mut self, other: &Self) -> bool {
         match (&mut self.0, &other.0) {
             (_, None) => false,
@@ -64,34 +63,29 @@ impl<V: Clone + PartialEq> Register<V> {
     }
 }
 
-/// An analyst's changes to a threat; empty fields stay as they are.
+/// An analyst's changes to a finding. `None` leaves a field unchanged, and `Some(None)` clears it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Said {
-    /// Where the work stands.
     pub status: Option<Status>,
-    /// The new assignee, or none.
     pub assignee: Option<Option<Text>>,
-    /// What it turned out to be, or that this is open again.
     pub classification: Option<Option<Classification>>,
-    /// The severity that overrides that of the verdicts, or none to remove the override.
+    /// Overrides the severity of the verdicts.
     pub severity: Option<Option<Severity>>,
 }
 
-/// The status, assignee, classification and severity that analysts gave.
+/// The status, assignee, classification and severity that analysts have set.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Handling {
-    /// Where the work stands.
     pub status: Register<Status>,
-    /// Who works on it; empty again when it was given back.
+    /// Holds `None` after the finding is unassigned.
     pub assignee: Register<Option<Text>>,
-    /// What it turned out to be.
     pub classification: Register<Option<Classification>>,
-    /// The severity that an analyst set, which overrides that of the verdicts.
+    /// Overrides the severity of the verdicts.
     pub severity: Register<Option<Severity>>,
 }
 
 impl Handling {
-    /// Applies an analyst's changes.
+    /// Applies an update, writing all its fields with `stamp`.
     pub fn say(&mut self, said: &Said, stamp: Stamp) {
         if let Some(status) = said.status {
             self.status.set(status, stamp);
@@ -107,7 +101,7 @@ impl Handling {
         }
     }
 
-    /// Joins with another one; whether that changed anything.
+    /// Merges another state and returns whether anything changed.
     pub fn join(&mut self, other: &Self) -> bool {
         self.status.join(&other.status)
             | (!is_live(Mutant::FieldNotJoined) && self.assignee.join(&other.assignee))
@@ -115,8 +109,8 @@ impl Handling {
             | self.severity.join(&other.severity)
     }
 
-    /// Makes its status one that was said just after a time, if it is older: for all nodes alike,
-    /// and with a counter that no clock gives, so that no other word has this stamp.
+    /// Restamps an older status to just after `floor`. The result is the same on all nodes, and its
+    /// counter is one that no clock issues, so the stamp stays unique.
     pub(super) fn lift(&mut self, floor: Timestamp) {
         if let (Some(status), Some(stamp)) = (self.status.get().copied(), self.status.stamp()) {
             let wall = clock::lifted(floor);
@@ -124,7 +118,7 @@ impl Handling {
         }
     }
 
-    /// The latest stamp of all registers.
+    /// Returns the latest stamp of any register.
     pub fn last(&self) -> Option<Stamp> {
         [
             self.status.stamp(),

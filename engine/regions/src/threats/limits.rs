@@ -1,30 +1,29 @@
-//! The limits of the threat state, each with its why.
+//! Limits of the findings replica.
 
-/// Records that a node keeps. A million take about 540 MB of memory, which is what one process may
-/// have; at a thousand new threats an hour they last for six weeks.
+/// Maximum records per node. A million take about 540 MB, which is the memory budget of one
+/// process. At a thousand new findings per hour, that lasts six weeks.
 pub const RECORDS: usize = 1 << 20;
 
-/// Bytes of all records, encoded: twice what [`RECORDS`] usual ones have, so that whoever chooses
-/// long names fills this instead of the memory.
+/// Maximum encoded size of all records: twice that of [`MAX_RECORDS`] typical ones. An attacker
+/// that chooses long names hits this limit instead of exhausting memory.
 pub const BYTES: usize = 512 << 20;
 
-/// Known records may grow beyond the limit of bytes by one part in so many: a full state must still
-/// take what people say of the threats in it.
+/// Updates to existing records may exceed the byte limit by one part in this many, so that a full
+/// replica still accepts triage updates.
 pub const GROWTH: usize = 8;
 
-/// Bytes of an entity's text. Names of hosts have 255 at most, those of accounts less.
+/// Maximum length of an entity's text. Host names have at most 255 bytes, and account names fewer.
 pub const ENTITY_BYTES: usize = 4_096;
 
-/// Bytes of one target, rule or technique. Longer ones are cut before they are added.
+/// Maximum length of a target, rule or technique. Longer ones are truncated on insertion.
 pub const TEXT_BYTES: usize = 1_024;
 
-/// Bytes of the name of who works on a threat.
 pub const ASSIGNEE_BYTES: usize = 256;
 
-/// Parts of the retention by which a floor moves at least: each move keeps nodes from exchanging
-/// records for a moment, and closed records stay for this much longer at most.
+/// The floor advances by at least the retention divided by this number. Each advance briefly
+/// interrupts replication, and closed records outlive the retention by at most one step.
 pub const FLOOR_STEPS: u32 = 16;
 
-/// Removed threats of which a node remembers that they were closed. A million take 64 MB; at a
-/// thousand a day they last for three years after the retention.
+/// Maximum tombstones per node. A million take 64 MB. At a thousand per day, they last three years
+/// beyond the retention.
 pub const TOMBSTONES: usize = 1 << 20;

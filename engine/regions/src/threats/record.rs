@@ -1,5 +1,5 @@
-//! The replicated record of one threat: each field joins with that of another record of the same
-//! threat, and the result does not depend on the order of joins.
+//! The CRDT for one finding. Every field has a join, so the result does not depend on the merge
+//! order.
 
 use super::handling::{Handling, Status};
 use super::limits::{ASSIGNEE_BYTES, ENTITY_BYTES, TEXT_BYTES};
@@ -16,88 +16,81 @@ use threat::{
     Classification, DetectorKind, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp, codec,
 };
 
-/// Version of a record's bytes.
+/// The version of the record encoding.
 const FORMAT: u8 = 1;
 
-/// Logs (source and segment) that may count one threat. Each log has a segment for each of the 64
-/// workloads that its events are of: one of a host has one, one of an account as many as it has
-/// hosts. What more there are is dropped from the count, never from the record.
+/// Maximum number of (source, segment) counters per finding. A log has one segment for each of the
+/// 64 workloads that its events belong to: a host's finding uses one, and an account's up to one
+/// per host. Excess counters are dropped, but the record is not.
 pub const COUNTS: usize = 256;
 
-/// Why a record is refused.
+/// The reason why a record or an update was rejected.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Its id is not that of its entity, class and hour.
+    /// The id does not match the record's entity, class and hour.
     #[error("record {id} is of another threat than its id says")]
     Foreign {
-        /// The id it bears.
         id: ThreatId,
     },
-    /// A field that no node writes.
+    /// A field has a value that no correct node writes.
     #[error("record {id}: {what}")]
     Invalid {
-        /// Whose record it is.
         id: ThreatId,
-        /// What is wrong.
         what: &'static str,
     },
-    /// Nobody told of it here.
+    /// The finding is not in this replica.
     #[error("no threat {id} is known here")]
     Unknown {
-        /// The id that was asked for.
         id: ThreatId,
     },
-    /// It was handled at a time that is not there yet.
+    /// A triage stamp is too far in the future.
     #[error(transparent)]
     Ahead(#[from] Ahead),
-    /// It has no bytes.
+    /// Encoding or decoding failed.
     #[error(transparent)]
     Codec(#[from] codec::Error),
 }
 
-/// Verdicts of one log that were folded into a threat. A log that is read again is counted from
-/// where it was read before, so the same records never count twice.
+/// The number of verdicts that one log contributed to a finding. Counts are tied to offsets, so
+/// rereading a log never counts an event twice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Count {
-    /// Which source, of all nodes'.
+    /// The cluster-wide source id.
     pub source: u64,
-    /// Which part of it: of the files that a followed log is made of, or of its events.
+    /// The part of the source: one file of a followed log, or a subset of its events.
     pub segment: u64,
-    /// Up to which byte of it.
+    /// The byte offset reached.
     pub offset: u64,
-    /// Verdicts up to there.
+    /// Number of verdicts up to `offset`.
     pub verdicts: u64,
 }
 
-/// What is known of one threat.
+/// The replicated state of one finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Record {
-    /// Its identity, which entity, class and hour follow from.
+    /// Derived from the entity, class and hour.
     pub id: ThreatId,
-    /// Who.
     pub entity: Entity,
-    /// What.
     pub class: ThreatClass,
-    /// The greatest ATT&CK technique that was named, in the order of texts: any order will do, as
-    /// long as all nodes use the same.
+    /// The lexicographically greatest ATT&CK technique reported. Any order works if all nodes use
+    /// the same one.
     pub technique: Option<Text>,
-    /// The greatest severity of its verdicts.
+    /// The highest severity of any verdict.
     pub severity: Severity,
-    /// The greatest score of its verdicts, at least 0.
+    /// The highest score of any verdict; never negative.
     pub score: f32,
     /// Event time of the first verdict.
     pub first_seen: Timestamp,
     /// Event time of the last verdict.
     pub last_seen: Timestamp,
-    /// The voters that took some of its events for a threat, a bit each by catalogue number.
+    /// A bit set of the detectors that flagged any event, by catalog number.
     pub voters: u16,
-    /// Whom it was done to, or with.
+    /// The victims or counterparts.
     pub targets: Sample,
-    /// Rules that matched.
     pub rules: Sample,
-    /// By source and segment.
+    /// Sorted by source and segment.
     counts: Vec<Count>,
-    /// What people said of it; most threats are never touched, and need no room for it.
+    /// Boxed and optional, because most findings are never triaged.
     handling: Option<Box<Handling>>,
 }
 
@@ -113,13 +106,13 @@ impl<'a> From<&'a Record> for Cow<'a, Record> {
     }
 }
 
-/// The bit of a detector in [`Record::voters`].
+/// Returns a detector's bit in [`ReplicatedFinding::voters`].
 pub const fn bit(detector: DetectorKind) -> u16 {
     1 << detector as u16
 }
 
 impl Record {
-    /// The record of a threat whose verdicts all came from one log, up to `count.offset`.
+    /// Creates the record of a finding whose verdicts all came from one log, up to `count.offset`.
     pub fn of(threat: &Threat, count: Count) -> Self {
         let all = |kept: &Indicators| {
             let mut sample = Sample::default();
@@ -146,8 +139,8 @@ impl Record {
         }
     }
 
-    /// The threat in the form that incidents use. A record has no counts of single targets, rules
-    /// and voters: each counts once.
+    /// Converts the record to the form that incidents use. Records have no counts per target, rule
+    /// or detector, so each counts once.
     pub fn threat(&self) -> Threat {
         let all = |sample: &Sample| Indicators {
             kept: sample.iter().map(|text| (text.clone(), 1)).collect(),
@@ -172,70 +165,66 @@ impl Record {
         }
     }
 
-    /// Verdicts folded in, of all logs.
+    /// Returns the total number of verdicts from all logs.
     pub fn verdicts(&self) -> u64 {
         self.counts.iter().fold(0, |sum, c| sum.saturating_add(c.verdicts))
     }
 
-    /// Returns who is charged for the record's room: the first of its sources.
+    /// Returns the quota holder, which is based on the record's first source.
     pub(super) fn holder(&self) -> Holder {
         Holder::new(self.counts.first().map_or(0, |count| count.source), self.class, self.severity)
     }
 
-    /// By source and segment.
+    /// Returns the counters, sorted by source and segment.
     pub fn counts(&self) -> &[Count] {
         &self.counts
     }
 
-    /// Analysts' changes, if there are any.
     pub fn handling(&self) -> Option<&Handling> {
         self.handling.as_deref()
     }
 
-    /// Where the work on it stands.
     pub fn status(&self) -> Status {
         self.handling().and_then(|h| h.status.get()).copied().unwrap_or(Status::Open)
     }
 
-    /// What analysts say that it is.
     pub fn classification(&self) -> Option<Classification> {
         self.handling()?.classification.get().copied().flatten()
     }
 
-    /// The effective severity: the one that an analyst set, else that of the verdicts.
+    /// Returns the analyst's severity override, or else the severity of the verdicts.
     pub fn gravity(&self) -> Severity {
         let said = self.handling().and_then(|h| h.severity.get()).copied().flatten();
         said.unwrap_or(self.severity)
     }
 
-    /// Takes what people say of it; whether that is new.
+    /// Merges triage state and returns whether anything changed.
     pub fn handle(&mut self, said: &Handling) -> bool {
-        // Nothing said and nothing kept are one state, with one hash.
+        // Never store an empty state: it must hash the same as `None`.
         *said != Handling::default() && self.handling.get_or_insert_default().join(said)
     }
 
-    /// Closes it, as it was said under a stamp.
+    /// Closes the finding with the given stamp.
     pub(super) fn close(&mut self, stamp: Stamp) {
         self.handling.get_or_insert_default().status.set(Status::Closed, stamp);
     }
 
-    /// Makes its status one that was said just after a time.
+    /// Restamps the status to just after `floor`.
     pub(super) fn lift(&mut self, floor: Timestamp) {
         if let Some(handling) = &mut self.handling {
             handling.lift(floor);
         }
     }
 
-    /// What its id follows from.
+    /// Returns the fields from which the id is derived.
     fn named(&self) -> (&Entity, ThreatClass, i64) {
         (&self.entity, self.class, self.first_seen.hour())
     }
 
-    /// What is wrong with a record that came from elsewhere. `known` is one of the same id that
-    /// was checked before.
+    /// Validates an untrusted record. `existing` is an already validated record with the same id.
     pub(super) fn check(&self, known: Option<&Self>) -> Result<(), Error> {
         let id = self.id;
-        // What the id follows from is compared sooner than hashed.
+        // Comparing the id's inputs is cheaper than hashing them.
         let (entity, class, hour) = self.named();
         let same = known.is_some_and(|known| known.named() == (entity, class, hour));
         if !same && ThreatId::of(entity, class, hour) != id {
@@ -265,10 +254,10 @@ impl Record {
         Err(Error::Invalid { id, what })
     }
 
-    /// Joins with another record of the same threat; whether that changed anything.
+    /// Merges another record of the same finding and returns whether anything changed.
     ///
     /// # Errors
-    /// [`Error::Foreign`] when it is of another threat; nothing changes then.
+    /// Returns [`Error::IdMismatch`] and changes nothing if the ids differ.
     pub fn join(&mut self, other: &Self) -> Result<bool, Error> {
         if self.id != other.id {
             return Err(Error::Foreign { id: other.id });
@@ -300,7 +289,8 @@ impl Record {
         Ok(changed)
     }
 
-    /// Takes a log's count if it reaches farther than the known one; whether it did.
+    /// Merges a log's counter if it is further ahead than the current one, and returns whether it
+    /// did.
     pub fn count(&mut self, count: Count) -> bool {
         match self.counts.binary_search_by(|c| log(c).cmp(&log(&count))) {
             Ok(at) => {
@@ -311,7 +301,7 @@ impl Record {
                 }
                 farther
             }
-            // The logs with the greatest numbers give way: the same ones in every order of joins.
+            // Evict the greatest keys, so that the result does not depend on the merge order.
             Err(at) if at < COUNTS => {
                 self.counts.truncate(COUNTS - 1);
                 self.counts.reserve_exact(1);
@@ -322,21 +312,21 @@ impl Record {
         }
     }
 
-    /// Its bytes, equal for equal records.
+    /// Returns the canonical encoding, which is equal for equal records.
     ///
     /// # Errors
-    /// [`Error::Codec`].
+    /// Returns [`Error::Codec`] if encoding fails.
     pub fn encode(&self) -> Result<Vec<u8>, Error> {
-        // Most have fewer: room that grows step by step takes longer than all the rest.
+        // Most records are smaller. Growing the buffer incrementally would dominate the cost.
         let mut bytes = Vec::with_capacity(256);
         codec::encode_into(FORMAT, self, &mut bytes)?;
         Ok(bytes)
     }
 
-    /// The record of such bytes, checked.
+    /// Decodes and validates a record.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Returns an [`Error`] if the bytes are corrupt or the record is invalid.
     pub fn decode(bytes: &[u8]) -> Result<Self, Error> {
         let record: Self = codec::decode(FORMAT, bytes)?;
         record.check(None)?;
@@ -348,7 +338,7 @@ fn too_long(assignee: &Option<Text>) -> bool {
     assignee.as_ref().is_some_and(|name| name.len() > ASSIGNEE_BYTES)
 }
 
-/// The log that a count is of.
+/// Returns the key of the log that a counter belongs to.
 const fn log(count: &Count) -> (u64, u64) {
     (count.source, count.segment)
 }

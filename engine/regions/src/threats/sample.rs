@@ -1,18 +1,17 @@
-//! A capped set that joins: of all texts ever added, those with the least hashes.
+//! A bounded, mergeable set that retains the texts with the smallest hashes.
 //!
-//! Keeping the first ones, or the most frequent, depends on who adds what when; the ones with the
-//! least hashes are the same in whatever order sets are joined (bottom-k sketches: Cohen, Kaplan,
-//! "Summarizing data using bottom-k sketches", PODC 2007). The sketch also tells about how many
-//! different texts there were.
+//! Retaining the first or the most frequent texts would depend on the insertion order, while the
+//! smallest hashes are the same in any merge order (Cohen, Kaplan: "Summarizing data using bottom-k
+//! sketches", PODC 2007). The sketch also estimates the number of distinct texts.
 
 use super::limits::TEXT_BYTES;
 use serde::{Deserialize, Serialize};
 use threat::Text;
 
-/// Texts kept: as many as a person reads, and little enough for a million threats.
+/// Number of texts retained: as many as an analyst reads, and few enough for a million findings.
 pub const SAMPLE: usize = 16;
 
-/// Up to [`SAMPLE`] texts, by hash.
+/// A bottom-k sketch of up to [`SAMPLE_SIZE`] texts, sorted by hash.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Sample {
     kept: Vec<Text>,
@@ -22,41 +21,40 @@ fn hash(text: &str) -> u64 {
     threat::entity::hash_bytes(text.as_bytes())
 }
 
-/// A text within its limit: what is over it is cut off, in the same place on every node.
+/// Truncates a text to the size limit, identically on every node.
 pub(super) fn cut(text: &Text) -> Text {
     text[..text.floor_char_boundary(TEXT_BYTES)].into()
 }
 
-/// What texts are ordered by: equal hashes are told apart by the text.
+/// Returns the sort key. The text breaks ties between equal hashes.
 fn key(text: &Text) -> (u64, &str) {
     (hash(text), text)
 }
 
 impl Sample {
-    /// Adds a text; whether that changed anything.
+    /// Adds a text and returns whether the sample changed.
     pub fn add(&mut self, text: &Text) -> bool {
         let Err(at) = self.kept.binary_search_by(|k| key(k).cmp(&key(text))) else { return false };
         if at == SAMPLE {
             return false;
         }
         self.kept.truncate(SAMPLE - 1);
-        // One more than needed and no more: a million of these are kept.
+        // Avoid spare capacity: a node holds a million samples.
         self.kept.reserve_exact(1);
         self.kept.insert(at, text.clone());
         true
     }
 
-    /// Adds all that another one holds; whether that changed anything.
+    /// Merges another sample and returns whether this one changed.
     pub fn join(&mut self, other: &Self) -> bool {
         other.kept.iter().fold(false, |changed, text| self.add(text) | changed)
     }
 
-    /// The texts that are kept.
     pub fn iter(&self) -> impl Iterator<Item = &Text> {
         self.kept.iter()
     }
 
-    /// About how many different texts were added; exact while they all fit.
+    /// Estimates the number of distinct texts added. The result is exact until the sample is full.
     pub fn distinct(&self) -> u64 {
         match self.kept.get(SAMPLE - 1) {
             None => self.kept.len() as u64,
@@ -67,7 +65,7 @@ impl Sample {
         }
     }
 
-    /// Whether this could have been made by adding.
+    /// Returns whether the sample is sorted and within its limits.
     pub(super) fn is_valid(&self) -> bool {
         self.kept.len() <= SAMPLE
             && self.kept.iter().all(|text| text.len() <= TEXT_BYTES)
@@ -108,7 +106,7 @@ mod tests {
     fn the_number_of_different_texts_is_told() {
         assert_eq!(of(&[1, 2, 2, 3]).distinct(), 3);
         let many: Vec<u16> = (0..10_000).collect();
-        // The estimate's standard error is a quarter for sixteen texts.
+        // The standard error is 25% for sixteen texts.
         let told = of(&many).distinct();
         assert!((4_000..25_000).contains(&told), "{told}");
     }

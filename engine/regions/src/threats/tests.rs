@@ -6,7 +6,7 @@ use threat::{Host, Severity, ThreatClass};
 
 const HOUR: i64 = 3_600_000_000;
 
-/// The record of threat number `n` with nothing in it but one verdict.
+/// Returns the record of finding `n` with a single verdict.
 pub(super) fn fresh(n: u8, at: i64) -> Record {
     let seen = Timestamp::from_micros(i64::from(n) * HOUR + at);
     let mut threat = threat_of(Entity::Host(Host::parse(&format!("10.0.0.{n}"))));
@@ -49,7 +49,7 @@ fn a_sender_that_crowds_the_state_overflows_and_leaves_room() {
     assert!(state.get(other_sender.id).is_some() && state.get(stored.id).is_some());
 }
 
-/// Records of few threats, which differ in every field. No two have one stamp.
+/// Generates records of a few findings that vary in every field and have unique stamps.
 fn records(most: usize) -> impl Strategy<Value = Vec<Record>> {
     let one = (
         (0u8..4, 0i64..100, 0usize..5, 0f32..9.0, prop::option::of("T1[0-9]{3}")),
@@ -66,7 +66,7 @@ fn records(most: usize) -> impl Strategy<Value = Vec<Record>> {
             record.technique = technique.map(Into::into);
             record.voters = 1 << (at % 5);
             for (source, segment, offset, verdicts) in counts {
-                // What a log says up to an offset is one thing, however often it is read.
+                // The count is tied to the offset, as it is when a log is reread.
                 let verdicts = offset * 10 + verdicts % 2;
                 record.count(Count { source, segment, offset, verdicts });
             }
@@ -106,7 +106,7 @@ proptest! {
     fn joins_commute_associate_and_repeat(all in records(3)) {
         let [a, b, c] = [0, 1, 2].map(|i| {
             let mut record = all[i % all.len()].clone();
-            // All of one threat.
+            // Make all three records belong to one finding.
             let base = fresh(0, record.first_seen.micros() % HOUR);
             (record.id, record.entity, record.first_seen, record.last_seen) =
                 (base.id, base.entity, base.first_seen, base.last_seen);
@@ -125,7 +125,7 @@ proptest! {
         prop_assert_eq!(Record::decode(&bytes(&join(&a, &b))).unwrap(), join(&a, &b));
     }
 
-    /// Whatever is repeated and in whatever order it comes, the same records make the same state.
+    /// The same records produce the same state despite duplication and reordering.
     #[test]
     fn states_are_equal_whatever_the_network_does(
         all in records(20),
@@ -138,7 +138,7 @@ proptest! {
         }
         prop_assert!(once.iter().eq(twice.iter()));
         prop_assert_eq!(once.digests(), twice.digests());
-        // The digests are those of the records that are there.
+        // The incremental digests match a full recomputation.
         let mut anew = Digests::default();
         for record in once.iter() {
             anew.toggle(Place::of(record.id), hash(&[7; 32], record).unwrap().0);
@@ -193,7 +193,7 @@ fn what_no_node_makes_is_refused_and_changes_nothing() {
         assert!(error.contains(reason), "{error}");
     }
     assert_eq!(state.digests(), &before);
-    // From the future: an analyst's word that would stand until then.
+    // A triage update from the future would win every conflict until then.
     let mut record = fresh(1, 0);
     let mut said = Handling::default();
     said.status.set(Status::Closed, stamp(61_000_001, 0));
@@ -202,7 +202,7 @@ fn what_no_node_makes_is_refused_and_changes_nothing() {
     let now = Timestamp::from_micros(1);
     assert!(state.receive(record.clone(), &mut clock, now).is_err());
     assert_eq!(state.digests(), &before);
-    // A record that is refused moves no clock either.
+    // A rejected record does not advance the clock.
     let mut forged = record.clone();
     forged.id = ThreatId(5);
     assert!(state.receive(forged, &mut clock, now.plus_secs(2.0)).is_err());
@@ -234,7 +234,7 @@ fn what_came_from_others_is_stored_and_not_told_again() {
     let mut expected = [fresh(1, 0).id, fresh(2, 0).id];
     expected.sort_unstable();
     assert_eq!((&stored[..], state.unstored()), (&expected[..], 0));
-    // A batch is bounded by its bytes, and one record goes through whatever it has.
+    // A batch is limited by bytes, but always contains at least one record.
     state.take(fresh(2, 9)).unwrap();
     assert_eq!((state.take_changed(9, 1).len(), state.take_changed(9, 1).len()), (1, 1));
 }

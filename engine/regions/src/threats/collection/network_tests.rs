@@ -1,4 +1,4 @@
-//! Nodes over a bad network, with disks that lose what was not stored.
+//! Simulates garbage collection over a lossy network, with crashes that lose unpersisted state.
 
 use super::super::tests::fresh;
 use super::super::{Count, Error, Said, Status, Taken, ThreatState};
@@ -8,7 +8,7 @@ use crate::clock::{HybridClock, Replica, Stamp};
 use std::collections::VecDeque;
 use threat::entropy::Rng;
 
-/// Seconds for which closed records are kept in these tests.
+/// Retention of closed records, in seconds.
 const RETENTION: i64 = 40;
 const NODES: usize = 5;
 const THREATS: u8 = 60;
@@ -18,7 +18,7 @@ pub(super) fn at(seconds: i64) -> Timestamp {
     Timestamp::from_micros(seconds * SECOND)
 }
 
-/// What is on a node's disk.
+/// A node's persisted state.
 #[derive(Default)]
 pub(super) struct Disk {
     pub(super) records: BTreeMap<ThreatId, (Record, u64)>,
@@ -31,9 +31,9 @@ pub(super) struct Node {
     pub(super) state: ThreatState,
     clock: HybridClock,
     pub(super) disk: Disk,
-    /// With whom it can speak.
+    /// The network partition that the node is in.
     part: usize,
-    /// What it removed, and when that had been closed.
+    /// The findings that the node removed, with their closing stamps.
     removed: BTreeMap<ThreatId, Option<Stamp>>,
 }
 
@@ -61,7 +61,7 @@ impl Node {
         }
     }
 
-    /// What was not on the disk is lost.
+    /// Restarts the node from its disk.
     pub(super) fn crash(&mut self) {
         let counts = self.state.collection.counts;
         self.state = ThreatState::new([1; 32]);
@@ -70,7 +70,7 @@ impl Node {
             self.state.restore(record.clone(), *sequence).unwrap();
         }
         self.state.collection.counts = counts;
-        // What was to be removed is, when it moves to the floor again.
+        // Unpersisted removals are redone when the floor is applied again.
         self.removed.retain(|id, _| self.disk.tombstones.contains_key(id));
     }
 }
@@ -79,12 +79,12 @@ struct World {
     rng: Rng,
     now: i64,
     nodes: Vec<Node>,
-    /// The floor that is agreed on.
+    /// The committed floor.
     log: Option<Floor>,
     wire: Vec<(usize, Option<Timestamp>, Record)>,
-    /// All that was ever said, joined.
+    /// The merge of all updates ever made.
     truth: ThreatState,
-    /// What was removed anywhere, ever.
+    /// Findings that any node ever removed.
     removed: BTreeSet<ThreatId>,
     refused: u64,
 }
@@ -103,7 +103,7 @@ impl World {
         }
     }
 
-    /// A node sees something, or a person says something there.
+    /// Performs a detection or a triage update on a node.
     fn work(&mut self, who: usize) {
         let newest = (self.now / 12).min(i64::from(THREATS) - 1);
         let n = (newest - self.rng.below(6) as i64).max(0) as u8;
@@ -124,11 +124,11 @@ impl World {
             }
             self.truth.handle(id, &said, stamp).unwrap();
         }
-        // What is acknowledged is on the disk.
+        // Acknowledged writes are durable.
         node.store();
     }
 
-    /// Tells what changed: lost, once or twice; it arrives at some time, in any order.
+    /// Pushes changes. Each may be lost, duplicated, delayed or reordered.
     fn tell(&mut self, who: usize) {
         let floor = self.nodes[who].state.floor();
         for told in self.nodes[who].state.take_changed(8, usize::MAX) {
@@ -156,7 +156,7 @@ impl World {
         }
     }
 
-    /// A comparison that `a` begins; it may end anywhere.
+    /// Runs a sync initiated by `a`, which may abort at any step.
     fn compare(&mut self, a: usize, b: usize) {
         let [one, two] = self.nodes.get_disjoint_mut([a, b]).unwrap();
         if one.part != two.part || one.state.floor() != two.state.floor() {
@@ -186,7 +186,7 @@ impl World {
     }
 
     fn raise(&mut self) {
-        // Only the part of the majority has a leader, which has applied what was agreed on.
+        // Only the majority partition has a leader, and the leader has applied the committed floor.
         let leader = self.rng.below(3);
         self.apply(leader);
         let members: BTreeSet<u64> = (0..NODES as u64).filter(|id| *id != leader as u64).collect();
@@ -213,7 +213,7 @@ impl World {
         }
     }
 
-    /// Cuts the last two nodes off, or one of them, for a short or a long time.
+    /// Partitions one or both of the last two nodes, briefly or for longer than the retention.
     fn cut(&mut self, until: &mut i64) {
         if self.now >= *until {
             self.nodes.iter_mut().for_each(|n| n.part = 0);
@@ -251,14 +251,14 @@ impl World {
             }
         }
         self.deliver(40);
-        // When it is quiet there is time between two floors for all to compare, as in use.
+        // When idle, leave time for all nodes to sync between two floors, as in production.
         if self.now % (if works { 3 } else { 25 }) == 0 {
             self.raise();
         }
         self.check();
     }
 
-    /// Nothing that a node removed is there again as it was: somebody said something since.
+    /// Checks that a removed finding reappears only with a newer status.
     fn check(&self) {
         for node in &self.nodes {
             for (id, closed) in &node.removed {
@@ -274,7 +274,7 @@ impl World {
     }
 }
 
-/// When somebody last said where the work on a threat stands.
+/// Returns the stamp of the last status change.
 fn said_last(record: &Record) -> Option<Stamp> {
     record.handling().and_then(|handling| handling.status.stamp())
 }
@@ -293,7 +293,7 @@ fn nothing_collected_returns_and_nothing_else_is_lost_whatever_the_network_does(
         for _ in 0..8 * RETENTION {
             world.step(false);
         }
-        // What is on its way arrives, if it may, and all compare.
+        // Deliver the remaining messages and let all nodes sync.
         world.deliver(0);
         for _ in 0..200 {
             let (a, b) = (world.rng.below(NODES), world.rng.below(NODES));

@@ -21,18 +21,18 @@ fn a_closed_record_goes_when_all_have_it_and_stays_for_one_more_floor_until_then
     node.state.take(fresh(1, 0)).unwrap();
     node.state.take(fresh(2, 0)).unwrap();
     node.state.handle(id, &closed(), stamp(5 * SECOND, 0)).unwrap();
-    // Not all have it: it is closed still, as if just after the floor.
+    // A member may lack the record, so it is lifted to just after the floor.
     assert!(node.state.advance(&floor(5, &[]), 1, &members));
     let kept = node.state.get(id).unwrap();
     assert!(kept.status() == Status::Closed && !is_below(kept, at(5)) && is_below(kept, at(6)));
     assert_eq!(node.state.collected(), Collected { kept: 1, ..Collected::default() });
     assert!(!node.state.advance(&floor(5, &[]), 1, &members), "a floor is moved to once");
     assert!(!node.state.advance(&floor(4, &[]), 1, &members), "and never back");
-    // A note of a comparison that began under another floor is void.
+    // An acknowledgment for a sync that started under another floor is ignored.
     let mark = Mark { floor: None, ..node.state.mark(at(7)) };
     node.state.told(2, mark, at(7));
     assert!(node.state.next_floor(at(9), Duration::ZERO, &[2].into(), &[2].into()).is_none());
-    // The earlier of both clocks counts.
+    // The earlier of the two clocks applies.
     node.state.told(2, node.state.mark(at(9)), at(7));
     let next = node.state.next_floor(at(9), Duration::ZERO, &[2].into(), &[2].into());
     assert_eq!(next, Some(floor(7, &[])));
@@ -41,7 +41,7 @@ fn a_closed_record_goes_when_all_have_it_and_stays_for_one_more_floor_until_then
     assert!(node.state.advance(&next.unwrap(), 1, &members));
     assert_eq!((node.state.get(id), node.state.len()), (None, 1));
     assert_eq!(node.state.take_buried(), [(id, Some(kept_since))].into());
-    // One that is late is refused and counted.
+    // A late copy is rejected and counted.
     assert_eq!(node.state.take(old).unwrap(), Taken::Below);
     assert_eq!(node.state.collected().below, 1);
     assert!(node.state.next_floor(at(99), Duration::ZERO, &[2].into(), &[2].into()).is_none());
@@ -56,14 +56,14 @@ fn who_was_away_keeps_what_is_open_and_numbers_go_on() {
     node.state.take(fresh(2, 0)).unwrap();
     node.state.take(fresh(3, 0)).unwrap();
     node.state.handle(fresh(3, 0).id, &closed(), stamp(2 * SECOND, 0)).unwrap();
-    // It did go on comparing with one that was away as well, which says nothing.
+    // Syncing with another away member has no effect.
     node.state.told(2, node.state.mark(at(3)), at(3));
     node.store();
     node.crash();
     assert!(node.state.advance(&floor(50, &[2, 3]), 3, &members));
     assert_eq!(node.state.len(), 2, "the one that was closed goes, and closes others'");
     assert_eq!(node.state.collected(), Collected { collected: 1, ..Collected::default() });
-    // A number that was given is not given again.
+    // Sequence numbers are not reused after a crash.
     node.store();
     node.crash();
     let sequence = node.state.collection.sequence;
@@ -89,7 +89,7 @@ fn who_was_away_closes_nothing_that_others_work_on() {
     assert_eq!(away.state.get(id).map(Record::status), Some(Status::InProgress));
 }
 
-/// A node that has removed threat 1, which was closed at second 5.
+/// Returns a node that has collected finding 1, closed at second 5.
 fn without_the_first() -> Node {
     let mut node = Node::new(1);
     node.state.take(fresh(1, 0)).unwrap();
@@ -109,7 +109,7 @@ fn what_was_removed_is_closed_again_whoever_brings_it() {
     let again = node.state.get(id).unwrap().clone();
     assert!(again.status() == Status::Closed && !is_below(&again, at(9)));
     assert_eq!(node.state.collected().closed_again, 1);
-    // Whoever brought it is told, and all others.
+    // The closing is pushed to all peers, including the sender.
     assert_eq!(node.state.take_changed(9, usize::MAX), [again]);
     node.store();
     assert!(node.disk.tombstones.is_empty() && node.disk.records.contains_key(&id));
