@@ -1,94 +1,90 @@
-//! Admission: what happens to events when there is no room for them.
+//! Admission control and priority-based load shedding.
 //!
-//! A source that can wait (a file, a queue with acknowledgements) is held back and loses nothing.
-//! One that cannot (UDP) has its events shed, the less urgent first, each counted by priority and
-//! reason. The law: `offered = accepted + shed`, for every priority, at every moment. Who counts as
-//! urgent is the caller's.
+//! A source that can wait, such as a file or a queue with acknowledgements, gets backpressure and
+//! loses nothing. Events from a source that cannot wait, such as UDP, are shed lowest priority
+//! first and counted by priority and reason. The invariant `offered = accepted + shed` always holds
+//! for each priority. The caller assigns the priorities.
 
 use serde::{Deserialize, Serialize};
 use threat::mutants::{Mutant, is_live};
 
-/// How urgent events are; greater is more urgent.
+/// The priority of a batch of events. Greater is more urgent.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Priority {
-    /// First to be shed.
+    /// Shed first.
     Low,
-    /// The usual.
     Normal,
-    /// Authentication, commands, other products' alerts.
+    /// Authentication events, commands and third-party alerts.
     High,
-    /// Shed only when there is no room at all.
+    /// Shed only when the queue is full.
     Critical,
 }
 
 impl Priority {
-    /// All, least urgent first.
+    /// All priorities, lowest first.
     pub const ALL: [Self; 4] = [Self::Low, Self::Normal, Self::High, Self::Critical];
 
-    /// Quarters of the room that events of this priority may fill: the rest is kept for the more
-    /// urgent, so that a flood of one priority never sheds a greater one.
+    /// Returns how many quarters of the capacity this priority may fill. The rest is reserved, so a
+    /// flood at one priority never sheds a higher one.
     const fn quarters(self) -> usize {
         self as usize + 1
     }
 }
 
-/// Why events were shed.
+/// The reason events were shed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
-    /// There was no room at all.
+    /// The queue was full.
     Full,
-    /// The room left is kept for more urgent events.
+    /// The remaining capacity was reserved for higher priorities.
     Reserved,
     /// The node is draining.
     Draining,
 }
 
 impl Reason {
-    /// All.
     pub const ALL: [Self; 3] = [Self::Full, Self::Reserved, Self::Draining];
 }
 
-/// Whether a source can hold its events back.
+/// The behavior of a source when the queue is full.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Patience {
-    /// It can: it is not read until there is room.
+    /// The source is not read until there is capacity.
     Waits,
-    /// It cannot: what finds no room is shed.
+    /// The source cannot pause, so excess events are shed.
     Cannot,
 }
 
-/// The answer to an offer.
+/// The result of offering a batch.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
-    /// Send it on.
     Accept,
-    /// Keep it and offer it again when room was released.
+    /// Offer the batch again after capacity is released.
     Wait,
-    /// Drop it: it has been counted.
+    /// Drop the batch. It has been counted.
     Shed(Reason),
 }
 
-/// Counts of events of one priority.
+/// The event counts of one priority.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
-    /// Offered and not held back.
+    /// Events offered, excluding offers that had to wait.
     pub offered: u64,
-    /// Sent on.
     pub accepted: u64,
-    /// Shed, by [`Reason`] in the order of [`Reason::ALL`].
+    /// Events shed, indexed like [`ShedReason::ALL`].
     pub shed: [u64; 3],
 }
 
 impl Tally {
-    /// The law of admission.
+    /// Returns whether `offered = accepted + shed`.
     pub fn balanced(&self) -> bool {
         self.offered == self.accepted + self.shed.iter().sum::<u64>()
     }
 }
 
-/// Decides over a room of so many batches.
+/// The admission controller for a queue with a fixed capacity in batches.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Admission {
     room: usize,
@@ -99,13 +95,13 @@ pub struct Admission {
 }
 
 impl Admission {
-    /// Room for this many batches.
+    /// Creates a controller for `capacity` batches.
     pub fn new(room: usize) -> Self {
         Self { room, used: 0, draining: false, waits: 0, tallies: Default::default() }
     }
 
-    /// Decides over a batch of `events` events. A batch that is accepted holds one place until
-    /// [`release`](Self::release).
+    /// Decides whether to admit a batch of `events` events. An accepted batch occupies one slot
+    /// until [`release`](Self::release).
     pub fn offer(&mut self, priority: Priority, events: u64, patience: Patience) -> Decision {
         let reason = if self.draining {
             Some(Reason::Draining)
@@ -138,12 +134,13 @@ impl Admission {
         }
     }
 
-    /// Places that a priority may fill; at least one of a room that has any.
+    /// Returns the number of slots that `priority` may fill, which is at least one unless the
+    /// capacity is zero.
     fn share(&self, priority: Priority) -> usize {
         (self.room * priority.quarters()).div_ceil(4)
     }
 
-    /// An accepted batch was handled, or lost with its actor.
+    /// Frees the slot of a batch that was handled, or lost with its actor.
     pub fn release(&mut self) {
         self.waits += u64::from(is_live(Mutant::RoomLeaks));
         if is_live(Mutant::RoomLeaks) && self.waits.is_multiple_of(100) {
@@ -152,22 +149,22 @@ impl Admission {
         self.used = self.used.saturating_sub(1);
     }
 
-    /// From now on nothing is let in.
+    /// Stops admitting batches.
     pub const fn drain(&mut self) {
         self.draining = true;
     }
 
-    /// Places taken.
+    /// Returns the number of occupied slots.
     pub const fn used(&self) -> usize {
         self.used
     }
 
-    /// Times a source was held back.
+    /// Returns how often a source had to wait.
     pub const fn waits(&self) -> u64 {
         self.waits
     }
 
-    /// What was done with events of a priority.
+    /// Returns the event counts of `priority`.
     pub const fn tally(&self, priority: Priority) -> &Tally {
         &self.tallies[priority as usize]
     }
@@ -193,7 +190,7 @@ mod tests {
                     continue;
                 };
                 let patience = if waits { Patience::Waits } else { Patience::Cannot };
-                // Who is shed now: never a priority without every lesser one.
+                // A priority is only shed if all lower ones are shed too.
                 let would = |p| {
                     let decision = admission.clone().offer(p, 1, Patience::Cannot);
                     decision == Decision::Accept

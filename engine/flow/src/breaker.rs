@@ -1,8 +1,8 @@
-//! A circuit breaker: stops calling what keeps failing or has become slow, and probes it later.
+//! A circuit breaker, which stops calls to a failing or slow dependency and probes it later.
 //!
-//! After Nygard, "Release It!" (2007), with a failure rate and a slow-call rate over a rolling
-//! time window. The window is ten buckets that are reused, so its size never grows. Cancelling a
-//! call that takes too long is not here: give such a call in as a failure with the time waited.
+//! It follows Nygard, "Release It!" (2007), and tracks a failure rate and a slow-call rate over a
+//! rolling time window. The window is a ring of ten buckets, so its size is constant. The breaker
+//! does not cancel calls: record a timed-out call as a failure, with the time waited.
 
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
@@ -10,39 +10,40 @@ use std::time::Duration;
 use threat::entropy::Rng;
 use threat::mutants::{Mutant, is_live};
 
-/// Buckets of the rolling window: the window slides in steps of a tenth.
+/// The number of buckets in the rolling window, which slides by one bucket at a time.
 pub const BUCKETS: usize = 10;
 
-/// Transitions kept to show: a breaker that flaps fills a screen with them, no more.
+/// The number of transitions retained for display: one screenful for a flapping breaker.
 pub const TRANSITIONS_KEPT: usize = 16;
 
-/// When a breaker opens and closes.
+/// The thresholds and timeouts of a [`CircuitBreaker`].
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Settings {
     /// Length of the rolling window.
     pub window: Duration,
-    /// Fewer calls in the window prove nothing.
+    /// The minimum number of calls in the window before the rates can open the breaker.
     pub minimum_calls: u64,
-    /// Opens when this share of the calls failed, 0 to 1.
+    /// The fraction of failed calls, from 0 to 1, that opens the breaker.
     pub failure_rate: f64,
-    /// A call longer than this is slow.
+    /// The duration above which a call counts as slow.
     pub slow_call: Duration,
-    /// Opens when this share of the calls was slow, 0 to 1.
+    /// The fraction of slow calls, from 0 to 1, that opens the breaker.
     pub slow_rate: f64,
-    /// How long it stays open.
+    /// The time the breaker stays open before probing.
     pub open_for: Duration,
-    /// Share of `open_for`, 0 to 1, that is added at random, so that breakers which opened
-    /// together do not probe together.
+    /// The largest fraction of `open_for`, from 0 to 1, that is added at random, so that breakers
+    /// that opened together do not probe together.
     pub jitter: f64,
-    /// Calls let through when half-open; all must succeed, none be slow, for it to close.
+    /// The number of calls allowed while half-open. The breaker closes if all succeed and none is
+    /// slow.
     pub probes: u32,
-    /// A probe that has not answered after this long has failed.
+    /// The time after which an unanswered probe counts as failed.
     pub probe_timeout: Duration,
 }
 
 impl Default for Settings {
-    /// For a detector called once a batch: opens after half of at least ten calls within 5 s failed
-    /// or took over 50 ms, probes after 1 to 1.2 s.
+    /// Suits a detector that is called once per batch. Opens when half of at least ten calls within
+    /// 5 s fail or take over 50 ms, and probes after 1 to 1.2 s.
     fn default() -> Self {
         Self {
             window: Duration::from_secs(5),
@@ -58,64 +59,60 @@ impl Default for Settings {
     }
 }
 
-/// Whether calls go through.
+/// The state of a circuit breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum State {
-    /// They do.
+    /// Calls are allowed.
     Closed,
-    /// They do not.
+    /// Calls are rejected.
     Open,
-    /// A few do, to see.
+    /// A limited number of probe calls is allowed.
     HalfOpen,
 }
 
-/// How a call ended. Whether it was slow follows from its duration.
+/// The outcome of a call. Slowness is derived separately from its duration.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// With an answer.
     Success,
-    /// With an error, a panic or past its deadline.
+    /// The call returned an error, panicked or timed out.
     Failure,
 }
 
-/// Leave to make one call; to be given back with its outcome. Of a state that has passed it
-/// counts for nothing, so that a late answer neither closes nor opens the breaker.
+/// Permission for one call, to be returned with its outcome. A state transition invalidates it, so
+/// a late response can neither open nor close the breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[must_use = "a call that was let through must be recorded"]
 pub struct Permit(u64);
 
-/// A change of state.
+/// A state transition of a breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Transition {
-    /// When, since the node's start.
+    /// The time since the node started.
     pub at: Duration,
-    /// Before.
     pub from: State,
-    /// After.
     pub to: State,
 }
 
-/// What an operator sees of a breaker.
+/// A snapshot of a breaker's state and statistics.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Metrics {
-    /// Whether calls go through.
     pub state: State,
     /// Calls in the window.
     pub calls: u64,
-    /// Share of them that failed, 0 to 1; 0 without calls.
+    /// The fraction of calls in the window that failed, or 0 without calls.
     pub failure_rate: f64,
-    /// Share of them that were slow, 0 to 1; 0 without calls.
+    /// The fraction of calls in the window that were slow, or 0 without calls.
     pub slow_rate: f64,
     /// Mean duration of the calls in the window.
     pub mean_response: Duration,
-    /// When a call last failed, since the node's start.
+    /// The time of the last failed call, since the node started.
     pub last_failure: Option<Duration>,
-    /// Calls that were not let through, ever.
+    /// Total calls rejected.
     pub rejected: u64,
-    /// Changes of state, ever.
+    /// Total state transitions.
     pub transitions: u64,
-    /// The last changes of state, oldest first.
+    /// The most recent transitions, oldest first.
     pub recent: Vec<Transition>,
 }
 
@@ -127,20 +124,20 @@ struct Bucket {
     time: Duration,
 }
 
-/// A breaker around one detector or one outside dependency.
+/// A circuit breaker for one detector or external dependency.
 #[derive(Clone, Debug)]
 pub struct Breaker {
     settings: Settings,
     state: State,
-    /// Grows with every transition: a permit of an older one is void.
+    /// Incremented on every transition, which invalidates older permits.
     generation: u64,
-    /// When an open breaker half-opens, or the unanswered probes of a half-open one have run out
-    /// of time.
+    /// The time at which an open breaker becomes half-open, or the pending probes of a half-open
+    /// breaker time out.
     until: Duration,
     issued: u32,
     succeeded: u32,
     buckets: [Bucket; BUCKETS],
-    /// Number of the newest bucket, counted from the node's start.
+    /// The index of the newest bucket, counted from the node's start.
     newest: u64,
     last_failure: Option<Duration>,
     rejected: u64,
@@ -149,7 +146,7 @@ pub struct Breaker {
 }
 
 impl Breaker {
-    /// A closed breaker; `seed` feeds the jitter.
+    /// Creates a closed breaker. `seed` seeds the jitter.
     pub fn new(settings: Settings, seed: u64) -> Self {
         Self {
             settings,
@@ -167,7 +164,7 @@ impl Breaker {
         }
     }
 
-    /// Whether a call may be made now.
+    /// Returns a permit if a call is allowed.
     pub fn allow(&mut self, now: Duration) -> Option<Permit> {
         self.advance(now);
         let allowed = match self.state {
@@ -188,7 +185,7 @@ impl Breaker {
         allowed.then_some(Permit(self.generation))
     }
 
-    /// A call that was let through has ended.
+    /// Records the outcome of a permitted call.
     pub fn record(&mut self, now: Duration, permit: Permit, outcome: Outcome, took: Duration) {
         self.advance(now);
         if outcome == Outcome::Failure {
@@ -212,7 +209,7 @@ impl Breaker {
             State::HalfOpen if outcome == Outcome::Failure || slow => self.open(now),
             State::HalfOpen => {
                 self.succeeded += 1;
-                // What is on its way still was sent later.
+                // Any probes still in flight were sent later, so restart their timeout.
                 self.until = now + self.settings.probe_timeout;
                 if self.succeeded >= self.settings.probes.max(1) {
                     self.buckets = Default::default();
@@ -223,7 +220,7 @@ impl Breaker {
         }
     }
 
-    /// Opens a closed breaker whatever its rates are: for what is too costly to be counted first.
+    /// Opens a closed breaker regardless of its rates, for failures too costly to let accumulate.
     pub fn trip(&mut self, now: Duration) {
         self.advance(now);
         if self.state == State::Closed {
@@ -231,12 +228,12 @@ impl Breaker {
         }
     }
 
-    /// The state, as of the last call.
+    /// Returns the state as of the last update.
     pub const fn state(&self) -> State {
         self.state
     }
 
-    /// What an operator sees.
+    /// Advances the breaker to `now` and returns its metrics.
     pub fn metrics(&mut self, now: Duration) -> Metrics {
         self.advance(now);
         let sum = self.sum();
@@ -256,11 +253,11 @@ impl Breaker {
         }
     }
 
-    /// Slides the window and takes the transitions that time alone brings.
+    /// Slides the window and applies time-based transitions.
     fn advance(&mut self, now: Duration) {
         let width = (nanos(self.settings.window) / BUCKETS as u64).max(1);
         let bucket = nanos(now) / width;
-        // An open breaker keeps the rates that opened it: nothing is called that could change them.
+        // An open breaker makes no calls, so it retains the rates that opened it.
         if self.state == State::Closed && bucket > self.newest {
             for passed in (self.newest + 1..=bucket).take(BUCKETS) {
                 self.buckets[(passed % BUCKETS as u64) as usize] = Bucket::default();
@@ -272,7 +269,8 @@ impl Breaker {
                 (self.issued, self.succeeded) = (0, 0);
                 self.enter(now, State::HalfOpen);
             }
-            // Where calls are rare, time passes between probes; it says nothing of who is probed.
+            // Only a pending probe can time out. Idle time between infrequent probes is not a
+            // failure.
             State::HalfOpen if self.issued > self.succeeded && now >= self.until => {
                 self.last_failure = Some(now);
                 self.open(now);
@@ -314,7 +312,7 @@ impl Breaker {
     }
 }
 
-/// In nanoseconds: those of five centuries fit, and numbers of twice the width divide slowly.
+/// Converts to `u64` nanoseconds, which cover five centuries and avoid slow 128-bit division.
 fn nanos(time: Duration) -> u64 {
     u64::try_from(time.as_nanos()).unwrap_or(u64::MAX)
 }

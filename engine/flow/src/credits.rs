@@ -1,12 +1,12 @@
-//! Credits: how many batches may be on their way to one actor, whose mailbox has no bound itself.
+//! Credit accounting, which bounds the batches in flight to an actor with an unbounded mailbox.
 //!
-//! A sender takes a credit before it sends; the credit comes back when the message was handled or
-//! was lost with its actor. The laws: `offered = accepted + refused` and
-//! `accepted = returned + in flight`, at every moment. Waiting for a credit is the shell's.
+//! A sender takes a credit before sending. The credit is returned when the message is handled or
+//! lost with its actor. Two invariants always hold: `offered = accepted + refused` and `accepted =
+//! returned + in flight`. The caller implements waiting for a credit.
 
 use serde::{Deserialize, Serialize};
 
-/// The account of one actor's credits.
+/// The credit account of one actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Credits {
     limit: usize,
@@ -19,12 +19,13 @@ pub struct Credits {
 }
 
 impl Credits {
-    /// `limit` credits, all there.
+    /// Creates an account with `limit` free credits.
     pub const fn new(limit: usize) -> Self {
         Self { limit, in_flight: 0, offered: 0, refused: 0, returned: 0, waits: 0, high_water: 0 }
     }
 
-    /// Takes a credit, or refuses and counts it: for a sender that will not wait.
+    /// Takes a credit for a sender that does not wait. If none is free, counts a refusal and
+    /// returns `false`.
     pub fn try_take(&mut self) -> bool {
         self.offered += 1;
         let taken = self.take();
@@ -34,8 +35,8 @@ impl Credits {
         taken
     }
 
-    /// Takes a credit, or says to wait and ask again: for a sender that holds its message back.
-    /// A message counts as offered once it is accepted.
+    /// Takes a credit for a sender that waits. If none is free, returns `false` and the sender must
+    /// retry. The message counts as offered only once it is accepted.
     pub fn take_or_wait(&mut self) -> bool {
         let taken = self.take();
         if taken {
@@ -55,8 +56,8 @@ impl Credits {
         free
     }
 
-    /// A credit comes back. One that was never taken is ignored, so that a bug cannot raise the
-    /// limit; returns whether it was one.
+    /// Returns a credit to the account. If none is in flight, does nothing and returns `false`, so
+    /// that a bug cannot raise the limit.
     pub fn give_back(&mut self) -> bool {
         let known = self.in_flight > 0;
         if known {
@@ -66,7 +67,7 @@ impl Credits {
         known
     }
 
-    /// A message that had its credit could not be sent after all: it counts as refused.
+    /// Returns the credit of a message that could not be sent, and counts the message as refused.
     pub const fn refuse_taken(&mut self) {
         if self.in_flight > 0 {
             self.in_flight -= 1;
@@ -74,52 +75,45 @@ impl Credits {
         }
     }
 
-    /// Credits in all.
     pub const fn limit(&self) -> usize {
         self.limit
     }
 
-    /// Credits taken and not returned.
     pub const fn in_flight(&self) -> usize {
         self.in_flight
     }
 
-    /// Credits left.
     pub const fn free(&self) -> usize {
         self.limit - self.in_flight
     }
 
-    /// Times a message was offered.
     pub const fn offered(&self) -> u64 {
         self.offered
     }
 
-    /// Messages let through.
     pub const fn accepted(&self) -> u64 {
         self.offered - self.refused
     }
 
-    /// Messages turned away.
     pub const fn refused(&self) -> u64 {
         self.refused
     }
 
-    /// Credits that came back.
     pub const fn returned(&self) -> u64 {
         self.returned
     }
 
-    /// Times a sender was told to wait.
+    /// Returns how often a sender had to wait.
     pub const fn waits(&self) -> u64 {
         self.waits
     }
 
-    /// The most credits that were ever out at once.
+    /// Returns the peak number of credits in flight.
     pub const fn high_water(&self) -> usize {
         self.high_water
     }
 
-    /// The laws hold.
+    /// Returns whether the invariants hold.
     pub const fn balanced(&self) -> bool {
         self.accepted() == self.returned + self.in_flight as u64 && self.in_flight <= self.limit
     }

@@ -1,11 +1,13 @@
-//! Scatter and gather: a batch goes to several voters, and is complete when all have answered, are
-//! known to be absent, or have run out of time.
+//! Scatter-gather over voters. A batch completes when each voter has responded, is known to be
+//! down, or has timed out.
 //!
-//! Batches complete in the order in which they were asked. A voter is late when it has work and has
-//! finished none of it for the patience; being slow under load, while it moves, is not being late.
-//! A late voter loses all that it was asked, so that one stuck thread costs one patience and not
-//! one for each batch. A breaker per voter keeps batches from waiting for one that keeps failing;
-//! one that is late twice in a row is not asked until the breaker probes it.
+//! Batches complete in submission order. A voter is late if it has pending work and completes none
+//! of it within the progress timeout, so a voter that is slow under load but progressing is not
+//! late. A late voter fails all its pending batches at once, so a stuck thread costs one timeout
+//! rather than one per batch.
+//!
+//! Each voter has a circuit breaker, so batches do not wait for a voter that keeps failing. A voter
+//! that is late twice in a row is not called until its breaker probes it.
 
 use crate::breaker::{Breaker, Metrics, Outcome, Permit, Settings};
 use std::collections::{BTreeMap, VecDeque};
@@ -13,59 +15,49 @@ use std::time::Duration;
 use threat::mutants::{Mutant, is_live};
 use threat::verdict::Absence;
 
-/// A voter that was late so often, with no answer in between, trips its breaker: each time costs
-/// batches a patience and the machine a thread that may go on burning a processor. Once may be the
-/// machine's fault.
+/// The number of consecutive timeouts that trips a voter's breaker. Each one delays batches and
+/// abandons a thread that may keep using a CPU. A single timeout may be the host's fault.
 const LATE_IN_A_ROW: u32 = 2;
 
-/// What happens to a gather.
+/// An input to a [`Gather`].
 #[derive(Debug)]
 pub enum Input<K, T> {
-    /// Ask these voters about a batch.
+    /// Sends a batch to the given voters.
     Ask {
-        /// Names the batch; grows.
+        /// The batch's ID, which must increase.
         ticket: u64,
-        /// Whom to ask.
         voters: Vec<K>,
     },
-    /// A voter answered, or failed to.
+    /// A voter returned a result or an error.
     Answered {
-        /// The batch.
         ticket: u64,
-        /// The voter.
         voter: K,
-        /// Its answer.
         answer: Result<T, Absence>,
     },
-    /// A voter is not there: what it was asked will not be answered.
+    /// A voter is down, so its pending requests will get no response.
     Down {
-        /// The voter.
         voter: K,
     },
-    /// Time passed.
+    /// Checks for late voters.
     Tick,
 }
 
-/// What a gather wants done.
+/// An effect that the caller must execute for a [`Gather`].
 #[derive(Debug, PartialEq)]
 pub enum Effect<K, T> {
-    /// Send the batch to the voter; answer with [`Input::Down`] when it cannot be sent.
+    /// Send the batch to the voter, and report [`GatherInput::Down`] if that fails.
     Call {
-        /// The batch.
         ticket: u64,
-        /// The voter.
         voter: K,
     },
-    /// The voter is stuck: leave its thread behind and start another.
+    /// Abandon the voter's stuck thread and start a new one.
     Abandon {
-        /// The voter.
         voter: K,
     },
-    /// All answers of a batch are in.
+    /// A batch is complete.
     Done {
-        /// The batch.
         ticket: u64,
-        /// An answer or an absence for each voter that was asked.
+        /// The result of each voter, or the reason it is missing.
         answers: BTreeMap<K, Result<T, Absence>>,
     },
 }
@@ -78,7 +70,7 @@ struct Pending<K, T> {
     outstanding: BTreeMap<K, Permit>,
 }
 
-/// The machine. `K` names a voter, `T` is its answer.
+/// The scatter-gather state machine. `K` identifies a voter and `T` is its result.
 #[derive(Debug)]
 pub struct Gather<K, T> {
     patience: Duration,
@@ -87,12 +79,13 @@ pub struct Gather<K, T> {
     pending: VecDeque<Pending<K, T>>,
     breakers: BTreeMap<K, Breaker>,
     progress: BTreeMap<K, Duration>,
-    /// Times that a voter was late since its last answer.
+    /// The number of timeouts of each voter since its last response.
     late: BTreeMap<K, u32>,
 }
 
 impl<K: Copy + Ord, T> Gather<K, T> {
-    /// Waits `patience` for a voter that makes no progress; `settings` are those of each breaker.
+    /// Creates a machine in which a voter is late after `progress_timeout` without progress.
+    /// `config` applies to every breaker.
     pub const fn new(patience: Duration, settings: Settings, seed: u64) -> Self {
         Self {
             patience,
@@ -105,12 +98,13 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         }
     }
 
-    /// Batches that wait for answers.
+    /// Returns the number of incomplete batches.
     pub fn waiting(&self) -> usize {
         self.pending.len()
     }
 
-    /// From when on a voter may be late, if any has work: an [`Input::Tick`] is of no use before.
+    /// Returns the earliest time at which a voter can be late, or `None` if all are idle. A
+    /// [`GatherInput::Tick`] before then has no effect.
     pub fn due(&self) -> Option<Duration> {
         let since = |pending: &Pending<K, T>| {
             let moved = |voter| self.progress.get(voter).copied().unwrap_or_default();
@@ -119,12 +113,12 @@ impl<K: Copy + Ord, T> Gather<K, T> {
         Some(self.pending.iter().filter_map(since).min()? + self.patience)
     }
 
-    /// The breaker of each voter asked so far.
+    /// Returns the breaker metrics of each voter called so far.
     pub fn breakers(&mut self, now: Duration) -> BTreeMap<K, Metrics> {
         self.breakers.iter_mut().map(|(&k, b)| (k, b.metrics(now))).collect()
     }
 
-    /// Moves the machine.
+    /// Applies `input` and appends the resulting effects to `out`.
     pub fn step(&mut self, now: Duration, input: Input<K, T>, out: &mut Vec<Effect<K, T>>) {
         match input {
             Input::Ask { ticket, voters } => self.ask(now, ticket, voters, out),
@@ -272,7 +266,7 @@ mod tests {
     #[test]
     fn a_voter_late_twice_in_a_row_is_left_alone_until_it_is_probed() {
         let (mut g, mut out) = (gather(), Vec::new());
-        // Many good calls before: the rates of the breaker say nothing of what follows.
+        // After many successes, the failure rate alone would not open the breaker.
         for ticket in 0..100 {
             g.step(ms(ticket), Input::Ask { ticket, voters: vec![1] }, &mut out);
             g.step(ms(ticket), Input::Answered { ticket, voter: 1, answer: Ok(1) }, &mut out);

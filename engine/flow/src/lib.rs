@@ -1,9 +1,10 @@
-//! How work flows and what happens when a part of it fails: credits and admission, the order of a
-//! log's records, the circuit breaker, the supervision policy and the declared supervision tree.
+//! Flow control and fault tolerance as pure state machines: credit-based backpressure, admission
+//! control, log reordering, scatter-gather, circuit breaking and supervision.
 //!
-//! All of these are machines without a clock: `now` is always the time since the node's start, on
-//! a monotonic clock that the caller reads. Actors, threads and channels are not here; the shells
-//! around these machines stand in `actors`.
+//! Nothing here reads a clock: callers pass `now`, the monotonic time since the node started. The
+//! actors, threads and channels that drive these machines are in the `actors` crate.
+//!
+//! The modules are largely independent. Start with [`supervision`] or [`gather`].
 
 pub mod admission;
 pub mod breaker;

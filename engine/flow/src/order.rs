@@ -1,45 +1,46 @@
-//! Puts the records of a log that is read to its end into the order of their time.
+//! Reorders the records of a finite log by event time.
 //!
-//! Writers have many orders: connections as they end, requests as they are answered, newest first
-//! as consoles export them, all flows of a capture behind its alerts. A log that fits into a look
-//! at its beginning is sorted, and so judged the same in any of them. Of a longer one the look
-//! tells whether it goes on in time: then it is passed on as it comes. Else as much of it is held
-//! as there is room for, and the earliest record goes first.
+//! Logs are written in many orders: connections as they end, requests as they complete, newest
+//! first in console exports, or all flows of a capture after its alerts. A log that fits into the
+//! lookahead is sorted completely, so it is scored the same in any of these orders. For a longer
+//! log, the lookahead determines whether it is chronological. If so, it is passed through
+//! unchanged. Otherwise records are buffered up to a memory limit and emitted earliest first.
 
 use std::collections::{BTreeMap, VecDeque};
 use threat::event::RawRef;
 use threat::limits::{BATCH_EVENTS, BATCH_SPAN_SECS, LATE_SECONDS};
 use threat::{Event, EventBatch, Timestamp};
 
-/// Bytes that the logs of a node hold together, by [`Order::held`]: some 60,000 records. With what
-/// allocation adds, the program stays under 256 MB.
+/// The limit on [`ReorderBuffer::buffered_bytes`] across all logs of a node, about 60,000 records.
+/// With allocator overhead, the process stays under 256 MB.
 pub const ROOM_BYTES: usize = 64 << 20;
 
-/// A look takes one part in so many of the room that is left, so that many logs get one each.
+/// The lookahead may use the remaining capacity divided by this, so that many logs can each have
+/// one.
 const LOOK_PART: usize = 4;
 
-/// One record in so many may be late in a log that is in order: to hold it all costs more than
-/// these are worth.
+/// A log counts as chronological if at most one record in this many is late. Buffering the whole
+/// log is not worth it for so few.
 const FEW: usize = 100;
 
-/// A log runs backwards when so many times as many records are earlier than the one before as are
-/// later. In a log of connections as they end both are as frequent.
+/// A log counts as reversed if backward steps in time outnumber forward steps by this factor. In a
+/// log ordered by connection end, both are equally frequent.
 const MOSTLY: usize = 3;
 
-/// Bytes of a record beside its texts: the event, its boxes and its place among the others.
+/// The size of a record excluding its strings: the event, its boxes and its map entry.
 const HEAD_BYTES: usize = size_of::<Event>() + 256;
 
-/// Bytes after which a batch is closed though few records are in it.
+/// The size at which a batch is closed even if it has few records.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// How the records of a log follow each other.
+/// The detected order of a log's records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Course {
-    /// In order, by the starts of connections or by their ends.
+    /// Chronological, by connection start or end.
     Onward,
     /// Newest first.
     Backwards,
-    /// In no order.
+    /// Unordered.
     Mixed,
 }
 
@@ -49,24 +50,25 @@ struct Record {
     bytes: usize,
 }
 
-/// The records of one log.
+/// The reorder buffer of one log.
 pub struct Order {
-    /// Bytes of an event's texts and of its raw record.
+    /// Returns the size in bytes of an event's strings and raw record.
     weigh: fn(&Event) -> usize,
-    /// Not known during the look.
+    /// `None` during the lookahead.
     course: Option<Course>,
-    /// Batches to be given out, once the course is known, with the bytes that each holds.
+    /// Batches to emit once the order is known, each with its buffered size in bytes.
     ready: VecDeque<(usize, EventBatch)>,
-    /// Records by time; of equal ones first the one that was written first.
+    /// Buffered records by time. Ties are broken by original write order.
     records: BTreeMap<(Timestamp, i64), Box<Record>>,
     taken: i64,
     held: usize,
-    /// The last batch taken, without its events: where the log was read up to.
+    /// The last batch pushed, without its events, which records the read position.
     last: EventBatch,
 }
 
 impl Order {
-    /// Of a log that is not read yet. `weigh` gives the bytes of an event's texts and raw record.
+    /// Creates an empty buffer. `weigh` returns the size in bytes of an event's strings and raw
+    /// record.
     pub fn new(weigh: fn(&Event) -> usize) -> Self {
         Self {
             weigh,
@@ -79,17 +81,16 @@ impl Order {
         }
     }
 
-    /// Bytes held.
     pub const fn held(&self) -> usize {
         self.held
     }
 
-    /// How the log goes, once that is known.
+    /// Returns the log's order, once detected.
     pub const fn course(&self) -> Option<Course> {
         self.course
     }
 
-    /// The next batch in order of time; `None` while more has to be known before it.
+    /// Returns the next batch in time order, or `None` if more input is needed.
     pub fn pop(&mut self) -> Option<EventBatch> {
         self.course?;
         let (bytes, batch) = self.ready.pop_front()?;
@@ -97,7 +98,7 @@ impl Order {
         Some(batch)
     }
 
-    /// Nothing is pushed any more. True while there is another batch to pop.
+    /// Signals the end of input. Returns `true` while there is another batch to pop.
     pub fn finish(&mut self) -> bool {
         if self.course.is_none() {
             self.decide(true);
@@ -108,7 +109,7 @@ impl Order {
         !self.ready.is_empty()
     }
 
-    /// Takes the next batch of the log. Up to `room` bytes, and a batch, are held.
+    /// Adds the next batch of the log. Buffers at most `capacity` bytes plus one batch.
     pub fn push(&mut self, batch: EventBatch, room: usize) {
         match self.course {
             Some(Course::Onward) => self.ready.push_back((0, batch)),
@@ -129,7 +130,8 @@ impl Order {
         }
     }
 
-    /// Ends the look; `whole` when the log does, too.
+    /// Ends the lookahead and detects the order. `is_complete` means that the whole log has been
+    /// read.
     fn decide(&mut self, whole: bool) {
         let course = course(self.ready.iter().flat_map(|(_, batch)| &batch.events), whole);
         self.course = Some(course);
@@ -155,7 +157,7 @@ impl Order {
         self.last = batch;
     }
 
-    /// Makes a batch of the earliest records.
+    /// Moves the earliest buffered records into a ready batch.
     fn give(&mut self) {
         let (mut batch, mut size) = (self.last.clone(), 0);
         while let Some(entry) = self.records.first_entry() {
@@ -175,7 +177,7 @@ impl Order {
     }
 }
 
-/// How events follow each other; of a `whole` log any disorder counts.
+/// Detects the order of `events`. In a complete log, any disorder counts.
 fn course<'a>(events: impl Iterator<Item = &'a Event>, whole: bool) -> Course {
     let (mut seen, mut late, mut up, mut down) = (0, 0, 0, 0);
     let (mut newest, mut before) = (None, None);
@@ -211,7 +213,7 @@ mod tests {
         Event::new(time, Origin::new("zeek", "conn"), body)
     }
 
-    /// Batches of a few events each, whose raw records say their time.
+    /// Splits `events` into small batches whose raw records contain their timestamps.
     fn batches(events: &[Event]) -> VecDeque<EventBatch> {
         let mut read = 0;
         let batch = |events: &[Event]| {
@@ -230,7 +232,7 @@ mod tests {
         events.chunks(7).map(batch).collect()
     }
 
-    /// The times that come out, and the most that was held.
+    /// Returns the output timestamps and the peak buffered size.
     fn ordered(events: &[Event], room: usize) -> (Vec<i64>, usize) {
         let mut order = Order::new(|event| event.raw.len as usize);
         let (mut input, mut times, mut most) = (batches(events), Vec::new(), 0);
@@ -255,7 +257,7 @@ mod tests {
         (times, most)
     }
 
-    /// Connections of up to two hours, by their starts.
+    /// Generates connections of up to two hours, ordered by start time.
     fn connections(rng: &mut Rng, n: usize) -> Vec<Event> {
         let mut at = 1_700_000_000.0;
         let mut next = || {
@@ -266,7 +268,6 @@ mod tests {
     }
 
     proptest! {
-        /// Whatever the order in which a log was written, it comes out sorted.
         #[test]
         fn a_log_that_fits_comes_out_sorted_whatever_its_order(seed: u64, n in 0usize..200) {
             let mut rng = Rng::new(seed);

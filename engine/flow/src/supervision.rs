@@ -1,9 +1,9 @@
-//! What a supervisor does when a child of it exits: restart it (and which siblings with it, after
-//! what pause), leave it down, or give up and let its own supervisor decide.
+//! The supervisor's decision logic. When a child exits, it restarts the child and the affected
+//! siblings after a backoff, leaves it down, or escalates to its own supervisor.
 //!
-//! The strategies and the meaning of intensity follow the Erlang/OTP design principles
-//! ("Supervisor Behaviour"); the pause before a restart, growing and with jitter, is an addition.
-//! Starting and stopping actors is not here: see `actors::supervise`.
+//! The strategies and restart intensity follow the Erlang/OTP design principles ("Supervisor
+//! Behaviour"). Exponential backoff with jitter is an addition. Actors are started and stopped by
+//! `actors::supervise`.
 
 mod policy;
 
@@ -16,32 +16,32 @@ use std::time::Duration;
 use threat::entropy::Rng;
 use threat::mutants::{Mutant, is_live};
 
-/// Failures that a supervisor keeps to show: enough to see a pattern, few enough for one screen.
+/// The number of failures retained for display: enough to show a pattern, few enough for one
+/// screen.
 pub const FAILURES_KEPT: usize = 16;
 
-/// Characters of a failure's text that are kept: a panic message may hold a whole record.
+/// The length limit of a failure message, because a panic message may contain a whole record.
 pub const REASON_CHARS: usize = 400;
 
-/// How a child ended.
+/// The reason a child exited.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Exit {
-    /// It stopped or was drained.
+    /// The child stopped or was drained.
     Normal,
     /// A handler returned an error or panicked.
     Failed(String),
-    /// It was killed.
     Killed,
-    /// Its task was aborted.
+    /// The child's task was aborted.
     Cancelled,
-    /// It did not come up.
+    /// The child failed to start.
     StartupFailed(String),
-    /// It failed in a way that no new start mends, such as a disk that fails.
+    /// The child failed in a way that a restart cannot fix, such as a disk failure.
     Fatal(String),
 }
 
 impl Exit {
-    /// The same with a text of at most [`REASON_CHARS`].
+    /// Truncates the message to [`MAX_REASON_CHARS`].
     fn shortened(self) -> Self {
         let cut = |s: String| match s.char_indices().nth(REASON_CHARS) {
             Some((at, _)) => format!("{}…", &s[..at]),
@@ -68,63 +68,60 @@ impl fmt::Display for Exit {
     }
 }
 
-/// What a supervisor hears.
+/// A child lifecycle event reported to a [`Supervision`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
-    /// The child at this place is up.
+    /// The child at this index started.
     ChildStarted(usize),
-    /// The child at this place ended, and not because the supervisor stopped it.
+    /// A child exited without being stopped by the supervisor.
     ChildExited {
-        /// Its place.
+        /// The child's index.
         child: usize,
-        /// How.
         reason: Exit,
     },
 }
 
-/// What a supervisor is to do, in this order.
+/// An action that the supervisor must execute. Actions are executed in order.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// Stop these, one after the other.
+    /// Stop these children one at a time.
     Stop {
-        /// Places, last declared first.
+        /// Child indices, in reverse declaration order.
         children: Vec<usize>,
     },
-    /// Start these, one after the other, once the pause is over. Replaces an earlier restart of
-    /// the same children.
+    /// Start these children one at a time after a delay. Supersedes any pending restart of the same
+    /// children.
     Restart {
-        /// Places, in declared order.
+        /// Child indices, in declaration order.
         children: Vec<usize>,
-        /// The pause.
+        /// The backoff delay.
         after: Duration,
     },
-    /// Stop everything and fail with this reason.
+    /// Stop all children and fail.
     Escalate {
-        /// Why, for a person.
+        /// A human-readable reason.
         reason: String,
     },
 }
 
-/// A kept failure.
+/// A recorded child failure.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Failure {
-    /// When, since the node's start.
+    /// The time since the node started.
     pub at: Duration,
-    /// Which child.
     pub child: String,
-    /// How it ended.
     pub reason: Exit,
 }
 
-/// Where a child stands in the eyes of its supervisor.
+/// The state of a child as tracked by its supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Standing {
-    /// Up since then.
+    /// Running since this time.
     Up(Duration),
-    /// To be started then, or being started.
+    /// Scheduled to start at this time, or starting.
     Pending(Duration),
-    /// Done, and left so.
+    /// Stopped permanently.
     Down,
 }
 
@@ -137,7 +134,7 @@ struct Child {
     exits: u64,
 }
 
-/// A supervisor's decisions. Give it every start and every exit that it did not ask for.
+/// The state machine of one supervisor. Report every start and every unrequested exit to it.
 #[derive(Clone, Debug)]
 pub struct Supervision {
     policy: Policy,
@@ -149,8 +146,7 @@ pub struct Supervision {
 }
 
 impl Supervision {
-    /// A supervisor of these children, all of which are about to be started. `seed` feeds the
-    /// jitter.
+    /// Creates a machine whose children are all about to start. `seed` seeds the backoff jitter.
     pub fn new(
         policy: Policy,
         children: impl IntoIterator<Item = (String, Restart)>,
@@ -173,8 +169,8 @@ impl Supervision {
         }
     }
 
-    /// Puts a child that is about to be started at a place: at the end, or where a child is down
-    /// for good, which is forgotten. A place further on is ignored.
+    /// Adds a child that is about to start, either at the end or in place of a permanently stopped
+    /// child. An `index` beyond the end is ignored.
     pub fn put(&mut self, now: Duration, place: usize, name: String, restart: Restart) {
         let standing = Standing::Pending(now);
         let child = Child { name, restart, standing, exits_in_a_row: 0, exits: 0 };
@@ -185,14 +181,15 @@ impl Supervision {
         }
     }
 
-    /// Takes note that a child was stopped for good.
+    /// Records that a child was stopped permanently.
     pub fn retire(&mut self, child: usize) {
         if let Some(c) = self.children.get_mut(child) {
             c.standing = Standing::Down;
         }
     }
 
-    /// Hears `input`; appends what to do to `out`. Says nothing more once it has escalated.
+    /// Applies `input` and appends the resulting actions to `out`. Emits nothing after an
+    /// escalation.
     pub fn step(&mut self, now: Duration, input: Input, out: &mut Vec<Action>) {
         match input {
             Input::ChildStarted(child) => {
@@ -256,7 +253,7 @@ impl Supervision {
         self.restart(now, child, after, out);
     }
 
-    /// Counts a restart; true when that is one too many within the window.
+    /// Counts a restart and returns whether it exceeds the restart intensity.
     fn too_many(&mut self, now: Duration) -> bool {
         let Intensity { restarts, window } = self.policy.intensity;
         while self.restarts.front().is_some_and(|&at| now.saturating_sub(at) > window) {
@@ -298,33 +295,30 @@ impl Supervision {
         out.push(Action::Restart { children: start, after: due.saturating_sub(now) });
     }
 
-    /// The policy.
     pub const fn policy(&self) -> &Policy {
         &self.policy
     }
 
-    /// Where a child stands.
     pub fn standing(&self, child: usize) -> Option<Standing> {
         self.children.get(child).map(|c| c.standing)
     }
 
-    /// How often a child exited unasked.
+    /// Returns the number of unrequested exits of `child`.
     pub fn exits(&self, child: usize) -> u64 {
         self.children.get(child).map_or(0, |c| c.exits)
     }
 
-    /// Restarts within the window that ends now.
+    /// Returns the number of restarts in the window that ends at `now`.
     pub fn recent_restarts(&self, now: Duration) -> usize {
         let window = self.policy.intensity.window;
         self.restarts.iter().filter(|&&at| now.saturating_sub(at) <= window).count()
     }
 
-    /// The last failures, oldest first.
+    /// Returns the most recent failures, oldest first.
     pub fn failures(&self) -> impl ExactSizeIterator<Item = &Failure> {
         self.failures.iter()
     }
 
-    /// It has given up.
     pub const fn escalated(&self) -> bool {
         self.escalated
     }

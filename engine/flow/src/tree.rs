@@ -1,39 +1,35 @@
-//! The supervision tree as data: what is declared, what is live, and how the two differ.
+//! The supervision tree as data: its specification, its live state, and their differences.
 //!
-//! A declaration reads top to bottom: every node lists its children in start order. Nothing here
-//! starts an actor.
+//! Every node lists its children in start order. Nothing here starts an actor.
 
 use crate::supervision::{Policy, Restart, Strategy};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// What a node of the tree is.
+/// The kind of a tree node.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
-    /// Starts, watches and restarts its children.
+    /// Starts, monitors and restarts its children.
     Supervisor(Policy),
-    /// Works.
     Worker,
 }
 
-/// A declared node.
+/// The specification of a node in the supervision tree.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spec {
-    /// Unique among its siblings; of a dynamic node the part before the bracket.
+    /// Unique among siblings. For a dynamic node, the prefix before the bracket.
     pub name: String,
-    /// Supervisor or worker.
     pub kind: Kind,
-    /// Which of its exits are mended.
+    /// The restart rule.
     pub restart: Restart,
-    /// Any number of live nodes `name[..]` stand for this one.
+    /// Whether this spec matches any number of live nodes named `name[..]`.
     pub many: bool,
-    /// In start order.
+    /// The children, in start order.
     pub children: Vec<Self>,
 }
 
 impl Spec {
-    /// A supervisor with its children.
     pub fn supervisor(
         name: impl Into<String>,
         policy: Policy,
@@ -48,7 +44,6 @@ impl Spec {
         }
     }
 
-    /// A worker.
     pub fn worker(name: impl Into<String>) -> Self {
         Self {
             name: name.into(),
@@ -59,14 +54,14 @@ impl Spec {
         }
     }
 
-    /// With another rule for its exits.
+    /// Sets the restart rule.
     #[must_use]
     pub const fn restart(mut self, restart: Restart) -> Self {
         self.restart = restart;
         self
     }
 
-    /// Standing for any number of nodes `name[..]`, none included.
+    /// Makes the spec match zero or more nodes named `name[..]`.
     #[must_use]
     pub const fn many(mut self) -> Self {
         self.many = true;
@@ -82,28 +77,26 @@ impl Spec {
     }
 }
 
-/// Whether a live node is up.
+/// The lifecycle status of a live node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
-    /// Being started for the first time.
     Starting,
-    /// Running.
     Up,
-    /// To be started again.
+    /// Waiting to be restarted.
     Restarting,
-    /// Ended as it should.
+    /// Exited normally.
     Finished,
-    /// Down, and nobody will start it: its supervisor gave up, or is itself down.
+    /// Down with no restart pending, because its supervisor escalated or is down.
     Down,
-    /// Running, and messages for it are held back until somebody lets them go.
+    /// Running, but its messages are buffered until an operator resumes it.
     Suspended,
-    /// Ended by somebody, and not started before somebody asks for it.
+    /// Stopped by an operator, and not restarted until requested.
     Stopped,
 }
 
 impl Status {
-    /// Lower-case name.
+    /// Returns the lowercase name.
     pub const fn name(&self) -> &'static str {
         match self {
             Self::Starting => "starting",
@@ -117,39 +110,36 @@ impl Status {
     }
 }
 
-/// A live node.
+/// A node of the live supervision tree.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Live {
-    /// Unique among its siblings.
+    /// Unique among siblings.
     pub name: String,
-    /// It supervises.
+    /// Whether the node is a supervisor.
     pub supervisor: bool,
-    /// Whether it is up.
     pub status: Status,
-    /// Times that it was started again.
+    /// The number of restarts.
     pub restarts: u64,
-    /// In start order.
+    /// The children, in start order.
     pub children: Vec<Self>,
 }
 
-/// One way in which the live tree is not the declared one. Paths are joined by `/`.
+/// A difference between the live tree and its specification. Path segments are joined by `/`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Difference {
-    /// Declared, but not there.
+    /// Declared but not live.
     Missing(String),
-    /// There, but not declared.
+    /// Live but not declared.
     Undeclared(String),
     /// A worker where a supervisor is declared, or the reverse.
     OtherKind(String),
-    /// There, but not up.
+    /// Present but not up.
     NotUp {
-        /// Where.
         path: String,
-        /// What it is instead.
         status: Status,
     },
-    /// Its children are there, but not in the declared order.
+    /// The node's children are not in the declared order.
     OtherOrder(String),
 }
 
@@ -165,8 +155,8 @@ impl fmt::Display for Difference {
     }
 }
 
-/// How `live` differs from `declared`; empty when it is as it should be. A temporary child, and a
-/// transient one that finished, may be absent.
+/// Returns the differences between `declared` and `live`. Temporary and transient children may be
+/// absent or finished.
 pub fn diff(declared: &Spec, live: &Live) -> Vec<Difference> {
     let mut out = Vec::new();
     if declared.describes(&live.name) {

@@ -1,4 +1,4 @@
-//! What a supervisor decides, and laws that hold whatever its children do.
+//! Tests of supervision decisions and of invariants under arbitrary child behavior.
 
 use flow::supervision::{
     Action, Exit, FAILURES_KEPT, Input, Intensity, Policy, Restart, Standing, Strategy, Supervision,
@@ -70,7 +70,7 @@ fn transient_and_temporary_children_end_as_declared() {
     assert_eq!(s.standing(1), Some(Standing::Down));
     assert_eq!(exit(&mut s, MS, 2, Exit::Killed), []);
     assert_eq!(s.failures().len(), 1, "a normal end is no failure");
-    // Both have ended, so that only the first comes back.
+    // The other two are permanently down, so only the first restarts.
     let actions = exit(&mut s, MS, 0, Exit::Killed);
     assert_eq!((stopped(&actions), restarted(&actions).0), (vec![], vec![0]));
 
@@ -157,7 +157,7 @@ fn jitter_repeats_by_seed_and_stays_in_its_range() {
     assert!((0..100).all(|seed| (10 * MS..=20 * MS).contains(&run(seed))));
 }
 
-/// A world that does what the supervisor says: children up or down, restarts when they are due.
+/// A model that executes the supervisor's actions and tracks which children are up or pending.
 struct World {
     s: Supervision,
     up: Vec<bool>,

@@ -1,10 +1,9 @@
-//! Backtests: what the forecaster would have said at past origins, fitted anew at each, beside the
-//! floors; and the measures by which forecasts are compared.
+//! Backtesting: refits the model at past origins and compares its accuracy with the baselines.
 //!
-//! MASE: Hyndman and Koehler: "Another look at measures of forecast accuracy", IJF 2006. Interval
-//! score: Gneiting and Raftery: "Strictly proper scoring rules", JASA 2007; scaled as in the M4
-//! competition (Makridakis et al., IJF 2020). Values that were filled in are not scored. Critical
-//! windows are counted over whole horizons, beside the same hour of the week before.
+//! MASE follows Hyndman and Koehler, "Another look at measures of forecast accuracy", IJF 2006. The
+//! interval score follows Gneiting and Raftery, "Strictly proper scoring rules", JASA 2007, scaled
+//! as in the M4 competition (Makridakis et al., IJF 2020). Imputed values are not scored. Critical
+//! windows are scored over the full horizon and compared with the same hour of the previous week.
 
 use crate::forecast::Forecast;
 use crate::model::{Error, Model, Settings};
@@ -14,79 +13,80 @@ use crate::windows::Rule;
 use crate::windows::score::Scores;
 use serde::{Deserialize, Serialize};
 
-/// Origins of a backtest, at most: a year of weeks.
+/// Maximum number of origins in a backtest: one per week for a year.
 pub const ORIGINS: usize = 53;
 
-/// Where to forecast from.
+/// The forecast origins of a backtest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Origins {
-    /// How many, the latest a horizon before the end; fewer where the series is too short. At most
-    /// [`ORIGINS`] are taken.
+    /// Number of origins, capped at [`MAX_ORIGINS`] and reduced for short series. The latest origin
+    /// is one horizon before the end of the series.
     pub count: usize,
-    /// Steps between them.
+    /// Steps between consecutive origins.
     pub every: usize,
 }
 
-/// Measures over the first steps of all windows; lower is better, but for coverage.
+/// Accuracy metrics over the first `horizon` steps of all windows. Lower is better, except for
+/// coverage.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Measures {
-    /// Steps from each origin.
+    /// Steps scored from each origin.
     pub horizon: usize,
     /// Mean absolute error.
     pub mae: f64,
-    /// The mean over windows of the error over that of the seasonal naive forecast within what was
-    /// known; `None` where that error is 0 in every window.
+    /// Mean over windows of the error divided by the in-sample seasonal naive error. `None` if that
+    /// error is 0 in every window.
     pub mase: Option<f64>,
     /// Mean of 200·|y − f| / (|y| + |f|), in percent; 0 where both are 0.
     pub smape: f64,
-    /// By level: the share of values inside, and the scaled interval score. Empty for floors, which
-    /// have no intervals.
+    /// Coverage and scaled interval score per level. Empty for baselines, which have no intervals.
     pub intervals: Vec<Interval>,
 }
 
-/// How good the intervals of a level were.
+/// Accuracy of the prediction intervals at one level.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Interval {
-    /// The level.
+    /// Nominal coverage.
     pub level: f64,
-    /// The share of values inside.
+    /// Fraction of observations inside the interval.
     pub coverage: f64,
-    /// Width plus `2 / (1 − level)` times what values were outside by, scaled as MASE is.
+    /// Mean scaled interval score: the width plus `2 / (1 − level)` times the distance of
+    /// observations outside the interval, scaled like MASE.
     pub msis: Option<f64>,
 }
 
-/// A method, or `chosen` for what the forecaster said, with its measures by horizon.
+/// The metrics of one method, per horizon.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Line {
-    /// `chosen`, or the floor's name.
+    /// `chosen` for the selected model, otherwise the name of the baseline.
     pub name: String,
-    /// One for each horizon.
+    /// One entry per horizon.
     pub measures: Vec<Measures>,
 }
 
 /// The result of a backtest.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Report {
-    /// Windows that were forecast.
+    /// Number of forecast windows.
     pub windows: usize,
-    /// The forecaster first, then the floors.
+    /// The selected model first, then the baselines.
     pub lines: Vec<Line>,
-    /// Critical windows, over all steps of all windows.
+    /// Critical window scores over all steps of all windows.
     pub critical: Scores,
 }
 
-/// One window: a forecast, what came (`None` where it was not observed), and the scale of errors.
+/// One backtest window: the forecast, the actual values (`None` if unobserved) and the error scale.
 struct Scored {
     forecast: Forecast,
     actual: Vec<Option<f64>>,
     scale: f64,
 }
 
-/// Forecasts from past origins and measures over each of `horizons` (clipped to the settings').
-/// What is critical is what [`Rule::default`] says.
+/// Forecasts from past origins and scores each of `horizons`, clamped to the configured horizon.
+/// Critical windows use [`WindowRule::default`].
 ///
 /// # Errors
-/// Those of [`with_rule`].
+/// See [`with_rule`].
 pub fn backtest(
     series: &Series,
     settings: &Settings,
@@ -96,11 +96,11 @@ pub fn backtest(
     with_rule(series, settings, origins, horizons, &Rule::default())
 }
 
-/// [`backtest`] with another rule of what is critical.
+/// Runs [`backtest`] with a custom rule for critical windows.
 ///
 /// # Errors
-/// Those of [`Model::fit`]; [`Error::Short`] when not one origin leaves two short seasons before it
-/// and a horizon after it.
+/// Returns the errors of [`Model::fit`], or [`Error::Short`] if no origin has two short seasons
+/// before it and a full horizon after it.
 pub fn with_rule(
     series: &Series,
     settings: &Settings,
@@ -148,7 +148,7 @@ fn score(series: &Series, settings: &Settings, place: usize) -> Result<Scored, E
 }
 
 impl Scored {
-    /// Observed values of the first steps, with their step.
+    /// Returns the observed `(step, value)` pairs within `horizon`.
     fn pairs(&self, horizon: usize) -> impl Iterator<Item = (usize, f64)> + '_ {
         let first = self.actual.iter().take(horizon).enumerate();
         first.filter_map(|(step, actual)| Some((step, (*actual)?)))
@@ -166,7 +166,7 @@ impl Scored {
     }
 }
 
-/// The mean over windows; `None` of none.
+/// Returns the mean, or `None` if `values` is empty.
 fn over(values: impl Iterator<Item = f64>) -> Option<f64> {
     let values: Vec<f64> = values.collect();
     (!values.is_empty()).then(|| mean(&values))

@@ -1,4 +1,4 @@
-//! A forecast: points, intervals, floors beside them, and where it comes from.
+//! Forecast output: point values, prediction intervals, baselines and the contributing methods.
 
 use crate::members::Kind;
 use crate::shift::Shift;
@@ -8,10 +8,10 @@ use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use threat::Timestamp;
 
-/// An interval at one level, by step.
+/// A prediction interval at one level, with bounds per step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Band {
-    /// The probability that a value lies in it.
+    /// Nominal coverage probability.
     pub level: f64,
     /// Lower bounds, never above the point.
     pub low: Vec<f64>,
@@ -20,71 +20,70 @@ pub struct Band {
 }
 
 impl Band {
-    /// At one level around points.
+    /// Builds the interval at `level` around `points`.
     pub(crate) fn of(spread: &Spread, points: &[f64], level: f64) -> Self {
         let at = |(step, point): (usize, &f64)| spread.interval(step, *point, level);
         let (low, high) = points.iter().enumerate().map(at).unzip();
         Self { level, low, high }
     }
 
-    /// At each of the levels.
+    /// Builds one interval per level.
     pub(crate) fn all(spread: &Spread, points: &[f64], levels: &[f64]) -> Vec<Self> {
         levels.iter().map(|level| Self::of(spread, points, *level)).collect()
     }
 }
 
-/// A method's part in a forecast.
+/// A method and its weight in a forecast.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Method {
-    /// The method.
     pub kind: Kind,
-    /// Its weight; the weights of a forecast add up to 1.
+    /// The weights of a forecast sum to 1.
     pub weight: f64,
 }
 
-/// What several steps may add up to.
+/// The forecast total over a range of steps.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Sum {
-    /// What is expected: the mean, where points are what is as likely passed as not, which for rare
-    /// events is 0.
+    /// Expected value. This is a mean, unlike the point forecasts, which are medians and therefore
+    /// 0 for rare events.
     pub expected: f64,
-    /// The lower bound of its interval.
+    /// Lower bound of the prediction interval.
     pub low: f64,
-    /// The upper bound of its interval.
+    /// Upper bound of the prediction interval.
     pub high: f64,
 }
 
-/// What comes next, by step.
+/// A multi-step forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Forecast {
-    /// When the first step begins.
+    /// Start of the first step.
     pub start: Timestamp,
-    /// Seconds of a step.
     pub step_secs: u32,
     /// The point forecast, in the units of the series.
     pub mean: Vec<f64>,
-    /// Intervals at the levels asked for.
+    /// Prediction intervals at the requested levels.
     pub bands: Vec<Band>,
-    /// What the floors forecast, to be compared with.
+    /// Baseline forecasts, for comparison.
     pub floors: Vec<(Kind, Vec<f64>)>,
-    /// Where the points come from.
+    /// The methods that produced the point forecast.
     pub methods: Vec<Method>,
-    /// Residuals: intervals at other levels, probabilities.
+    /// Residual distribution, used for probabilities and for intervals at other levels.
     pub spread: Spread,
-    /// The shift of level before which nothing was used.
+    /// The latest level shift. Earlier data was not used.
     pub shift: Option<Shift>,
-    /// Whether the series was too short for a full validation: fewer origins, a shorter horizon or
-    /// fewer methods stand behind the intervals.
+    /// Whether the series was too short for full validation, so that the intervals rest on fewer
+    /// origins, a shorter horizon or fewer methods.
     pub weak: bool,
 }
 
 impl Forecast {
-    /// When a step begins.
+    /// Returns the start time of `step`.
     pub fn time(&self, step: usize) -> Timestamp {
         self.start.plus_secs(step as f64 * f64::from(self.step_secs))
     }
 
-    /// What can be shown of it: points, and intervals as they were. No others can be told any more.
+    /// Drops the residuals and baselines, leaving the points and the existing intervals for
+    /// display. Intervals at other levels cannot be computed afterwards.
     #[must_use]
     pub fn shown(mut self) -> Self {
         self.spread.forget();
@@ -92,7 +91,7 @@ impl Forecast {
         self
     }
 
-    /// The first steps of it, at least one.
+    /// Truncates the forecast to `steps` steps (at least one).
     #[must_use]
     pub fn first(mut self, steps: usize) -> Self {
         let steps = steps.max(1);
@@ -103,26 +102,26 @@ impl Forecast {
         self
     }
 
-    /// The step that a time is in, if it is one of the forecast's.
+    /// Returns the step that contains `time`, or `None` if it is outside the forecast.
     pub fn step_of(&self, time: Timestamp) -> Option<usize> {
         let step = (time.since(self.start) / f64::from(self.step_secs.max(1))).floor();
         let known = step >= 0.0 && step < self.mean.len() as f64;
         known.then_some(step as usize)
     }
 
-    /// The interval at any level between 0 and 1, in the units of the series.
+    /// Returns the interval at any `level` between 0 and 1, in the units of the series.
     pub fn band(&self, level: f64) -> Band {
         Band::of(&self.spread, &self.mean, level.clamp(0.0, 1.0))
     }
 
-    /// What the values of some steps add up to, with the interval at `level`; those beyond the
-    /// forecast count nothing.
+    /// Returns the total over `steps` with its interval at `level`. Steps beyond the forecast are
+    /// ignored.
     pub fn sum(&self, steps: Range<usize>, level: f64) -> Sum {
         let (first, last) = (steps.start.min(self.mean.len()), steps.end.min(self.mean.len()));
         let points = &self.mean[first..last.max(first)];
         let sums = self.spread.sums(first, points);
         if sums.is_empty() {
-            // Nothing is known of how errors go together: as if they all did.
+            // The error correlation is unknown, so assume perfect correlation.
             let band = self.band(level);
             let over = |values: &[f64]| values[first..first + points.len()].iter().sum();
             let each = points.iter().enumerate();
@@ -136,20 +135,20 @@ impl Forecast {
         Sum { expected, low: at(tail).min(expected), high: at(1.0 - tail).max(expected) }
     }
 
-    /// The probability that the value of a step is above `threshold`.
+    /// Returns the probability that the value at `step` exceeds `threshold`.
     pub fn probability_above(&self, step: usize, threshold: f64) -> f64 {
         self.mean.get(step).map_or(0.0, |point| self.spread.above(step, *point, threshold).0)
     }
 
-    /// The probability that any value from step `first` on is above its threshold, of as many steps
-    /// as there are thresholds; steps beyond the forecast do not count.
+    /// Returns the probability that any value exceeds its threshold, where `thresholds[0]` applies
+    /// to step `first`. Steps beyond the forecast are ignored.
     pub fn probability_any_above(&self, first: usize, thresholds: &[f64]) -> f64 {
         let points = self.mean.get(first..).unwrap_or_default();
         let points = &points[..points.len().min(thresholds.len())];
         self.spread.any_above(first, points, thresholds)
     }
 
-    /// How far the value of a step is expected to be above `threshold`, counting 0 where it is not.
+    /// Returns the expected excess over `threshold` at `step`, counting values below it as 0.
     pub fn excess_above(&self, step: usize, threshold: f64) -> f64 {
         self.mean.get(step).map_or(0.0, |point| self.spread.above(step, *point, threshold).1)
     }

@@ -1,9 +1,8 @@
-//! The forecaster of one series while it goes on: fits on a schedule and after shifts of level,
-//! keeps its forecasts, compares them with the values that come, and falls back to a simple method
-//! that does better.
+//! Continuous forecasting of one series. Refits daily and after level shifts, evaluates past
+//! forecasts against new observations, and falls back to a baseline that performs better.
 //!
-//! Forecasts are checked separately for each day ahead, with intervals of their own that adapt (see
-//! [`crate::online`]), as the errors of tomorrow's forecast say nothing of those of the day after.
+//! Each lead day is evaluated separately and has its own adaptive intervals (see
+//! [`crate::online`]), because the errors at one lead time do not predict those at another.
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;
@@ -15,50 +14,51 @@ use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use threat::Timestamp;
 
-/// Forecasts that are kept after they were judged, to be shown: a week of days.
+/// Number of fully evaluated forecasts retained for display: one per day for a week.
 pub const PAST: usize = 7;
 
-/// Why a model was fitted.
+/// The reason for fitting a model.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Why {
-    /// There was none.
+    /// No model existed.
     First,
     /// A day has passed.
     Schedule,
     /// The level of the series has shifted.
     Shift(Shift),
-    /// A value came that the old model had no place for.
+    /// A value fell outside the domain of the previous model's scale.
     Scale,
 }
 
-/// What has happened.
+/// An event emitted by [`Forecaster::step`].
 #[derive(Clone, Debug, PartialEq)]
 pub enum Effect {
-    /// A model was fitted, and a forecast made with it.
+    /// A model was fitted and produced a forecast.
     Fitted(Why),
-    /// So many days ahead, counted from 0, this floor is shown now: it has done better.
+    /// The given zero-based lead day fell back to a baseline that performs better.
     FellBack(usize, Kind),
-    /// So many days ahead the forecast is shown again.
+    /// The given lead day switched back to the model's forecast.
     CameBack(usize),
 }
 
-/// How forecasts of one day ahead have done.
+/// Forecast accuracy for one lead day.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Judged {
-    /// Days ahead: 1 is the first 24 steps of an hourly series.
+    /// One-based lead day: 1 is the first 24 steps of an hourly series.
     pub day: usize,
-    /// Its intervals and errors.
+    /// Interval coverage and running errors.
     pub online: Online,
 }
 
-/// A forecaster; its state is plain data but for the model, which is fitted anew after a restart.
+/// The forecaster of one series. All state is serializable except the model, which is refitted
+/// after a restart.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Forecaster {
     settings: Settings,
     days: Vec<Online>,
-    /// What was said, the latest first.
+    /// Issued forecasts, newest first.
     said: VecDeque<Forecast>,
-    /// Up to where values were compared with it.
+    /// End of the observations that have been evaluated.
     seen: Option<Timestamp>,
     fits: u64,
     #[serde(skip)]
@@ -66,20 +66,20 @@ pub struct Forecaster {
 }
 
 impl Forecaster {
-    /// One that has made no forecast yet.
+    /// Creates a forecaster without any forecasts.
     ///
     /// # Errors
-    /// [`model::Error::Level`], [`model::Error::Levels`].
+    /// Returns [`model::Error::Level`] or [`model::Error::Levels`] if the levels are invalid.
     pub fn new(settings: Settings) -> Result<Self, model::Error> {
         let days = vec![Online::new(&settings.levels)?];
         Ok(Self { settings, days, said: VecDeque::new(), seen: None, fits: 0, model: None })
     }
 
-    /// Takes in a series that has grown since the last call, or is seen for the first time. One
-    /// that has not grown changes nothing.
+    /// Processes the values added to `series` since the last call. Does nothing if the series has
+    /// not grown.
     ///
     /// # Errors
-    /// Those of [`Model::fit`], such as that the series is too short; it may grow then.
+    /// Returns the errors of [`Model::fit`]. If the series is too short, a later call may succeed.
     pub fn step(&mut self, series: &Series, effects: &mut Vec<Effect>) -> Result<(), model::Error> {
         let over = self.seen.is_some_and(|seen| series.end() < seen);
         if over || (self.seen == Some(series.end()) && self.model.is_some()) {
@@ -94,7 +94,7 @@ impl Forecaster {
         self.seen = Some(series.end());
         let why = match self.why(series, day) {
             Some(why) => why,
-            // After a restart what was said stands; only the model is fitted anew.
+            // After a restart, the issued forecasts remain valid and only the model is refitted.
             None if self.model.is_none() => {
                 self.model = Some(Model::fit(series, &self.settings)?);
                 return Ok(());
@@ -107,7 +107,7 @@ impl Forecaster {
         self.said.push_front(forecast);
         self.said.truncate(PAST + self.days.len());
         for said in &mut self.said {
-            // All of it came: it is only shown from now on.
+            // The whole horizon has been observed, so this forecast is only needed for display.
             if said.step_of(series.end()).is_none() {
                 *said = said.clone().shown();
             }
@@ -117,7 +117,7 @@ impl Forecaster {
         Ok(())
     }
 
-    /// Compares what was said with what came.
+    /// Compares the issued forecasts with new observations.
     fn judge(&mut self, series: &Series, day: usize, effects: &mut Vec<Effect>) {
         let before: Vec<Option<Kind>> = self.days.iter().map(Online::fallen_back).collect();
         let from = self.seen.map_or(series.len(), |seen| series.place(seen));
@@ -127,7 +127,7 @@ impl Forecaster {
             if known || series.filled().binary_search(&at).is_ok() {
                 continue;
             }
-            // Of what was said so far ahead the latest word, so that each value counts once a day.
+            // Use the newest forecast for each lead day, so that a value counts once per lead day.
             let mut judged = vec![false; self.days.len()];
             for said in &self.said {
                 let Some(step) = said.step_of(time) else { continue };
@@ -148,7 +148,7 @@ impl Forecaster {
         }
     }
 
-    /// Why a model is to be fitted now.
+    /// Returns the reason to refit, if there is one.
     fn why(&self, series: &Series, day: usize) -> Option<Why> {
         let Some(last) = self.said.front() else { return Some(Why::First) };
         let step = last.step_of(series.end());
@@ -156,7 +156,8 @@ impl Forecaster {
             return Some(Why::Schedule);
         }
         let known = last.shift.map(|shift| shift.at);
-        // The place of a shift moves a little as more of it is seen: only one that is new counts.
+        // The estimated position of a shift moves slightly as data arrives. Only a new shift
+        // triggers a refit.
         let new = |shift: &Shift| known.is_none_or(|k| shift.at > k.plus_secs(DAY_SECS));
         let fresh = step.is_some_and(|step| step > 0);
         if fresh && let Some(shift) = shift::latest(&series.fitted_part()).filter(new) {
@@ -166,18 +167,18 @@ impl Forecaster {
         matches!(model.forecast(series), Err(model::Error::Scale)).then_some(Why::Scale)
     }
 
-    /// What comes after the series that was taken in last, as it should be shown; nothing before
-    /// there is a model.
+    /// Returns the adapted forecast for `series`, which is the one last passed to `step`, or `None`
+    /// if no model has been fitted.
     ///
     /// # Errors
-    /// Those of [`Model::forecast`].
+    /// Returns the errors of [`Model::forecast`].
     pub fn forecast(&self, series: &Series) -> Result<Option<Forecast>, model::Error> {
         let Some(model) = &self.model else { return Ok(None) };
         let plain = model.forecast(series)?;
         Ok(Some(self.adapted(&plain, series.grid().seasons().short)))
     }
 
-    /// A forecast whose steps of each day ahead are as that day's past says.
+    /// Adapts each step using the observed accuracy of its lead day.
     fn adapted(&self, plain: &Forecast, day: usize) -> Forecast {
         let days: Vec<Forecast> = self.days.iter().map(|online| online.adapted(plain)).collect();
         let of = |step: usize| days.get(step / day.max(1)).unwrap_or(plain);
@@ -194,29 +195,28 @@ impl Forecaster {
         }
     }
 
-    /// Its forecasts, the earliest first.
+    /// Returns the issued forecasts, oldest first.
     pub fn said(&self) -> impl Iterator<Item = &Forecast> {
         self.said.iter().rev()
     }
 
-    /// How it has done, by days ahead.
+    /// Returns the accuracy per lead day.
     pub fn judged(&self) -> Vec<Judged> {
         let of = |(at, online): (usize, &Online)| Judged { day: at + 1, online: online.clone() };
         self.days.iter().enumerate().map(of).collect()
     }
 
-    /// The model in use.
     pub const fn model(&self) -> Option<&Model> {
         self.model.as_ref()
     }
 
-    /// Models that were fitted so far.
+    /// Returns the number of models fitted so far.
     pub const fn fits(&self) -> u64 {
         self.fits
     }
 }
 
-/// Within this a shift is the one that was known.
+/// Shifts within this many seconds of the known shift count as the same shift.
 const DAY_SECS: f64 = 86_400.0;
 
 #[cfg(test)]

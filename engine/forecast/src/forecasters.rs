@@ -1,4 +1,4 @@
-//! The forecasters of all subjects of a history, hour by hour.
+//! Runs one forecaster per subject of a history, advancing hourly.
 
 use crate::forecast::Forecast;
 use crate::forecaster::{Effect, Forecaster, Judged};
@@ -13,55 +13,54 @@ use std::collections::BTreeMap;
 /// The forecast of a subject.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Outlook {
-    /// What it is of.
     pub subject: Subject,
-    /// What was seen, hour by hour: the latest four weeks of it.
+    /// Hourly observations of the last four weeks.
     pub series: Series,
-    /// The forecast as it should be shown, or why there is none.
+    /// The adapted forecast, or the reason that none is available.
     pub forecast: Result<Forecast, String>,
-    /// Earlier forecasts, the earliest first.
+    /// Earlier forecasts, oldest first.
     pub said: Vec<Forecast>,
-    /// How that has done, by days ahead.
+    /// Accuracy per lead day.
     pub judged: Vec<Judged>,
-    /// How strong trend and seasons are.
+    /// Strength of the trend and the seasons.
     pub strength: Option<Strength>,
-    /// Changes of level in what was seen.
+    /// Level shifts in the observed series.
     pub shifts: Vec<Shift>,
 }
 
-/// Hours that are told: what is usual is told by four weeks.
+/// Hours of history included in an outlook. Typical values are computed from four weeks.
 const TOLD: usize = 4 * 168;
 
-/// The forecaster of a subject, with what it has seen.
+/// A subject's forecaster and its latest series.
 #[derive(Clone, Debug)]
 struct One {
     forecaster: Forecaster,
     series: Series,
-    /// Why there is no forecast, where there is none.
+    /// The reason that no forecast is available.
     error: Option<model::Error>,
 }
 
-/// The forecasters.
+/// The forecasters of all subjects.
 #[derive(Clone, Debug, Default)]
 pub struct Forecasters {
     settings: Settings,
     all: BTreeMap<Subject, One>,
-    /// What was kept of earlier ones that were not seen since.
+    /// Restored forecasters that have not been stepped yet.
     kept: BTreeMap<Subject, Forecaster>,
     end: Option<i64>,
 }
 
-/// A forecaster's state, to be stored: nothing that can be made anew from the history.
+/// Persistent forecaster state. Excludes everything that can be recomputed from the history.
 pub type Kept = Vec<(Subject, Forecaster)>;
 
 impl Forecasters {
-    /// Goes on with what was kept, where there is any.
+    /// Creates the forecasters, resuming from a snapshot (which may be empty).
     pub fn new(settings: Settings, kept: Kept) -> Self {
         Self { settings, kept: kept.into_iter().collect(), ..Self::default() }
     }
 
-    /// Takes in what was seen before the hour `end`. Subjects that the history no longer has are
-    /// forgotten. An `end` that was taken in already, or lies before one, changes nothing.
+    /// Processes the history before hour `end` and drops subjects that are absent from it. Does
+    /// nothing if `end` is not later than in the previous call.
     pub fn step(&mut self, history: &History, end: i64, effects: &mut Vec<(Subject, Effect)>) {
         if self.end.is_some_and(|known| end <= known) {
             return;
@@ -74,7 +73,7 @@ impl Forecasters {
             let known = self.all.remove(&subject).map(|one| one.forecaster);
             let known = known.or_else(|| self.kept.remove(&subject));
             let fresh = || Forecaster::new(self.settings.clone());
-            // Settings that are no levels are refused by the first fit of whoever chose them.
+            // Invalid levels are reported when the caller that configured them first fits a model.
             let Ok(mut forecaster) = known.map_or_else(fresh, Ok) else { continue };
             let mut own = Vec::new();
             let error = forecaster.step(&series, &mut own).err();
@@ -84,22 +83,22 @@ impl Forecasters {
         self.kept.clear();
     }
 
-    /// The hour before which everything was taken in.
+    /// Returns the exclusive end of the hours processed so far.
     pub const fn end(&self) -> Option<i64> {
         self.end
     }
 
-    /// What is to be stored.
+    /// Returns the state to persist.
     pub fn keep(&self) -> Kept {
         self.all.iter().map(|(s, one)| (s.clone(), one.forecaster.clone())).collect()
     }
 
-    /// The subjects with their forecasters.
+    /// Iterates over the subjects with their forecasters and latest errors.
     pub fn each(&self) -> impl Iterator<Item = (&Subject, &Forecaster, Option<&model::Error>)> {
         self.all.iter().map(|(s, one)| (s, &one.forecaster, one.error.as_ref()))
     }
 
-    /// The forecasts of the wanted subjects, at most `most`.
+    /// Returns the outlooks of up to `limit` subjects that match `filter`.
     pub fn outlooks(&self, wanted: impl Fn(&Subject) -> bool, most: usize) -> Vec<Outlook> {
         let all = self.all.iter().filter(|(subject, _)| wanted(subject)).take(most);
         all.map(|(subject, one)| one.outlook(subject.clone())).collect()
@@ -134,7 +133,7 @@ mod tests {
 
     const START: i64 = 400_000;
 
-    /// Weeks of a daily shape.
+    /// Builds a history with a daily pattern.
     fn history(hours: i64) -> History {
         let mut history = History::default();
         for hour in START..START + hours {
@@ -181,7 +180,7 @@ mod tests {
         let told = all.outlooks(|s| *s == Subject::all(Measure::Events(None)), 1).remove(0);
         assert!(told.forecast.unwrap_err().contains("30 steps are too few"));
         assert_eq!(told.series.len(), 30);
-        // What is told of many subjects has to fit into a frame between nodes.
+        // The outlooks of many subjects must fit into one frame between nodes.
         let mut all = Forecasters::default();
         for end in START + 24 * 60..START + 24 * 60 + 240 {
             all.step(&history(24 * 70), end, &mut Vec::new());

@@ -1,5 +1,4 @@
-//! What was seen, as series: hours that nodes counted, summed over nodes, by region, source and
-//! class.
+//! Hourly counts, summed over nodes and exposed as series by region, source and class.
 
 use crate::limits::{FITTED_SEASONS, SUBJECTS};
 use crate::series::{Grid, Series};
@@ -9,14 +8,14 @@ use std::fmt;
 use std::ops::Range;
 use threat::{Counted, EventClass, HourCounts, ThreatClass};
 
-/// What is counted, of one class or of all.
+/// A counted quantity, for one class or (`None`) for all classes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Measure {
-    /// Events: the load.
+    /// All events, which is the ingest load.
     Events(Option<EventClass>),
-    /// Events whose verdict is a threat.
+    /// Events with a malicious verdict.
     Attacks(Option<ThreatClass>),
-    /// Threats that were not known before.
+    /// New findings.
     Threats(Option<ThreatClass>),
 }
 
@@ -29,7 +28,7 @@ impl Measure {
         }
     }
 
-    /// The same of all classes.
+    /// Returns the same measure over all classes.
     #[must_use]
     pub const fn whole(self) -> Self {
         match self {
@@ -39,7 +38,7 @@ impl Measure {
         }
     }
 
-    /// The class's stable name, where it is of one.
+    /// Returns the stable name of the class, if the measure has one.
     pub const fn class(self) -> Option<&'static str> {
         match self {
             Self::Events(Some(class)) => Some(class.name()),
@@ -57,24 +56,23 @@ impl Measure {
     }
 }
 
-/// What a series is of.
+/// The identity of a series: a measure, optionally restricted to a region or source.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Subject {
-    /// The region, or all.
+    /// `None` means all regions.
     pub region: Option<String>,
-    /// The source, or all.
+    /// `None` means all sources.
     pub source: Option<String>,
-    /// What is counted.
     pub measure: Measure,
 }
 
 impl Subject {
-    /// Over all regions and sources.
+    /// Returns the subject that covers all regions and sources.
     pub const fn all(measure: Measure) -> Self {
         Self { region: None, source: None, measure }
     }
 
-    /// What is left out last: the whole, then classes, then regions, then sources.
+    /// Returns the retention priority: totals first, then classes, regions and sources.
     fn rank(&self) -> (bool, bool, bool) {
         (self.source.is_some(), self.region.is_some(), self.measure.class().is_some())
     }
@@ -103,7 +101,7 @@ pub struct History {
 }
 
 impl History {
-    /// Adds what a node counted in an hour. Each node and hour is to be added once.
+    /// Adds one node's counts for one hour. Call this once per node and hour.
     pub fn add(&mut self, counts: &HourCounts) {
         for ((source, counted), count) in &counts.counts {
             let (measure, of_class) = Measure::of(*counted);
@@ -126,26 +124,26 @@ impl History {
         }
     }
 
-    /// The last hour in which anything was seen.
+    /// Returns the last hour that has any count.
     pub fn last(&self) -> Option<i64> {
         self.counts.values().filter_map(|hours| Some(*hours.last_key_value()?.0)).max()
     }
 
-    /// What was counted of a subject in each of some hours.
+    /// Returns the count of `subject` for each of `hours`.
     pub fn counts(&self, subject: &Subject, hours: Range<i64>) -> impl Iterator<Item = u64> {
         let counts = self.counts.get(subject);
         hours.map(move |hour| counts.and_then(|all| all.get(&hour)).copied().unwrap_or_default())
     }
 
-    /// The first hour, of those that a model is fitted to before `end`, in which anything was seen.
+    /// Returns the first hour with any count in the fitting window before `end`.
     fn first(&self, end: i64) -> Option<i64> {
         let from = end.saturating_sub(fitted());
         let first = |hours: &BTreeMap<i64, u64>| Some(*hours.range(from..end).next()?.0);
         self.counts.values().filter_map(first).min()
     }
 
-    /// Of what was seen before an hour, at most [`SUBJECTS`] subjects: the widest, of equally wide
-    /// ones the busiest.
+    /// Returns up to [`MAX_SUBJECTS`] subjects that were active before `end`, preferring broader
+    /// and then busier ones.
     pub fn subjects(&self, end: i64) -> BTreeSet<Subject> {
         let from = end.saturating_sub(fitted());
         let total = |hours: &BTreeMap<i64, u64>| -> u64 {
@@ -161,8 +159,8 @@ impl History {
         all.into_iter().take(SUBJECTS).map(|(subject, _)| subject.clone()).collect()
     }
 
-    /// The hours of a subject before one, as far back as models are fitted; hours in which nothing
-    /// of it was counted are 0. `None` when nothing at all was seen.
+    /// Returns the series of `subject` in the fitting window before `end`, with 0 for hours without
+    /// a count. Returns `None` if there is no data.
     pub fn series(&self, subject: &Subject, end: i64) -> Option<Series> {
         let first = self.first(end)?;
         let hours = self.counts.get(subject)?;
@@ -172,7 +170,7 @@ impl History {
     }
 }
 
-/// Hours that models are fitted to.
+/// Returns the length of the fitting window in hours.
 pub const fn fitted() -> i64 {
     (FITTED_SEASONS * Grid::HOURLY.seasons().long) as i64
 }

@@ -1,13 +1,14 @@
-//! Forecasts without I/O: a series of counts or rates in, points with calibrated intervals out.
+//! Time series forecasting: turns a series of counts or rates into point forecasts with calibrated
+//! prediction intervals. The crate performs no I/O; callers supply the data and persist the state.
 //!
-//! The way of a forecast: rows become a [`Series`]; [`Model::fit`] fits the [`members`], measures
-//! each on past origins, mixes or chooses, and keeps the residuals; [`Model::forecast`] gives a
-//! [`Forecast`] from any later state of the series. As values come, [`online`] adapts the intervals
-//! and watches the errors. [`windows`] finds critical windows, [`needs`] the capacity needed, and
-//! [`mod@backtest`] measures past accuracy.
+//! Start with [`Model::fit`]. It takes a [`Series`], fits the ensemble [`members`], validates each
+//! on past origins, combines them or selects one, and stores the residuals. [`Model::forecast`]
+//! then produces a [`Forecast`] from any later state of the series. As observations arrive,
+//! [`online`] adapts the intervals and tracks the errors. [`windows`] finds critical windows,
+//! [`capacity`] estimates the required capacity, and [`mod@backtest`] measures past accuracy.
 //!
-//! Everything is a function of its arguments: the same series gives the same bytes. Several series
-//! are not modelled together, and nothing but its own past explains a series.
+//! All functions are deterministic: the same series produces byte-identical output. Models are
+//! univariate and use no exogenous variables.
 
 pub mod backtest;
 pub mod forecast;

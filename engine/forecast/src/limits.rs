@@ -1,31 +1,31 @@
-//! What this crate bounds, with the reasons.
+//! Size limits and the reasons for them.
 
-/// Rows that a series is made of, at most: twenty years of hours, which take 3 MB. A table that has
-/// more is no table of counts per hour.
+/// Maximum number of input rows: twenty years of hours, or 3 MB. A larger table cannot be hourly
+/// counts.
 pub const ROWS: usize = 175_200;
 
-/// Steps of a series, at most: rows of which one has a wrong year would otherwise ask for memory
-/// for all the hours between.
+/// Maximum number of steps in a series. Without it, one row with a wrong year would allocate memory
+/// for every hour in between.
 pub const STEPS: usize = 175_200;
 
-/// Long seasons that models are fitted to, the latest ones: older values tell little about next
-/// week, and fitting a quarter of a year of hours stays in single milliseconds.
+/// Number of recent long seasons that models are fitted to. Older values have little predictive
+/// value for next week, and fitting a quarter of hourly data takes under ten milliseconds.
 pub const FITTED_SEASONS: usize = 13;
 
-/// Long seasons that may be forecast ahead: beyond a week there is nothing but the shape of the
-/// week and a guess of its level.
+/// Maximum horizon in long seasons. Beyond a week, a forecast is only the weekly profile and a
+/// guess at its level.
 pub const HORIZON_SEASONS: usize = 1;
 
-/// Values are at most this large: squares of their sums over a series stay far from overflow.
+/// Maximum absolute value. Keeps squared sums over a series far from overflow.
 pub const VALUE: f64 = 1e100;
 
-/// Levels of intervals asked for at once, at most: no picture shows more.
+/// Maximum number of interval levels per request. No chart shows more.
 pub const LEVELS: usize = 16;
 
-/// Series that are forecast while they go on, at most: fitting takes some milliseconds each, a
-/// second an hour in all.
+/// Maximum number of continuously forecast series. Each fit takes a few milliseconds, for a total
+/// of about one second per hour.
 pub const SUBJECTS: usize = 256;
 
-/// Steps of the long season, at most: a week of five minutes. Finer grids are for rates, not for
-/// forecasts of days.
+/// Maximum number of steps in the long season: a week of five-minute steps. Finer grids suit rates,
+/// not multi-day forecasts.
 pub const LONG_SEASON: usize = 2_016;

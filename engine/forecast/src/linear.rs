@@ -1,19 +1,19 @@
-//! Ridge regression by normal equations: what the autoregressive members are fitted with.
+//! Ridge regression via the normal equations, used to fit the autoregressive members.
 //!
-//! Hoerl and Kennard: "Ridge regression", Technometrics 1970; the shrinkage may pull towards a
-//! prior instead of 0. Residuals are weighted down as Huber does ("Robust estimation of a location
-//! parameter", 1964), so that one burst does not turn the coefficients.
+//! See Hoerl and Kennard, "Ridge regression", Technometrics 1970. Coefficients can be shrunk
+//! towards a prior instead of 0. Huber weights ("Robust estimation of a location parameter", 1964)
+//! prevent a single burst from dominating the coefficients.
 
 use crate::stats::{MAD_TO_SD, median};
 
-/// Residuals up to this many standard deviations count in full.
+/// Residuals within this many standard deviations get full weight.
 const HUBER: f64 = 2.5;
 
-/// A pivot below this share of the largest means columns that depend on each other; the ridge
-/// keeps it from happening, unless a series is all but constant.
+/// A pivot below this fraction of the largest diagonal element indicates collinear columns. The
+/// ridge penalty prevents that unless the series is almost constant.
 const PIVOT: f64 = 1e-12;
 
-/// Rows of a regression, flat: `rows * columns` inputs, one target per row.
+/// A row-major design matrix with one target per row.
 #[derive(Debug, Default)]
 pub(crate) struct Design {
     columns: usize,
@@ -21,12 +21,12 @@ pub(crate) struct Design {
     targets: Vec<f64>,
 }
 
-/// Strength of the shrinkage of a column and what it is shrunk to.
+/// The shrinkage strength and target of one column.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Prior {
     /// Added to the diagonal.
     pub(crate) strength: f64,
-    /// The coefficient that no data would give.
+    /// The coefficient in the absence of data.
     pub(crate) mean: f64,
 }
 
@@ -42,7 +42,8 @@ impl Design {
         debug_assert_eq!(self.inputs.len(), self.columns * self.targets.len());
     }
 
-    /// Coefficients with `weights` (1 each where empty); `None` where they are not determined.
+    /// Solves for the coefficients with the given row `weights` (all 1 if empty). Returns `None` if
+    /// the system is singular.
     pub(crate) fn solve(&self, priors: &[Prior], weights: &[f64]) -> Option<Vec<f64>> {
         let p = self.columns;
         let mut gram = vec![0.0; p * p];
@@ -50,7 +51,7 @@ impl Design {
         for (r, (row, target)) in self.inputs.chunks_exact(p).zip(&self.targets).enumerate() {
             let weight = weights.get(r).copied().unwrap_or(1.0);
             for (i, input) in row.iter().enumerate() {
-                // Most columns are indicators of an hour, which are 0 in most rows.
+                // Most columns are hour indicators, which are 0 in most rows.
                 if *input == 0.0 {
                     continue;
                 }
@@ -68,7 +69,7 @@ impl Design {
         cholesky(gram, right, p)
     }
 
-    /// Coefficients, with rows of large residuals weighted down.
+    /// Solves for the coefficients, iteratively down-weighting rows with large residuals.
     pub(crate) fn solve_robustly(&self, priors: &[Prior], rounds: usize) -> Option<Vec<f64>> {
         let mut found = self.solve(priors, &[])?;
         for _ in 0..rounds {
@@ -90,12 +91,12 @@ impl Design {
     }
 }
 
-/// The sum of products.
+/// Returns the dot product.
 pub(crate) fn dot(a: &[f64], b: &[f64]) -> f64 {
     a.iter().zip(b).map(|(x, y)| x * y).sum()
 }
 
-/// Solves `gram · x = right` for a symmetric positive matrix of which the upper half is given.
+/// Solves `gram · x = right` for a symmetric positive definite matrix, given its upper triangle.
 fn cholesky(mut gram: Vec<f64>, mut right: Vec<f64>, p: usize) -> Option<Vec<f64>> {
     let largest = (0..p).map(|i| gram[i * p + i]).fold(0.0, f64::max);
     // Row i of the upper half becomes row i of the factor U with U'U = gram.

@@ -1,39 +1,39 @@
-//! What a forecasting method is to the rest: it is fitted to a past, and forecasts from any later
-//! past with the parameters it has. Methods stand in `members`, one file each.
+//! The interface of a forecasting method. A method is fitted once and can then forecast from any
+//! later state of the series with the same parameters.
 //!
-//! To add one: a file there with a type that implements [`Member`], and a line in the catalogue at
-//! the end of `members.rs`. Whether it takes part is decided by its errors, series by series.
+//! To add a method, implement [`Member`] in a new file under `members` and list it in the catalogue
+//! at the end of `members.rs`. Validation errors decide per series whether it is used.
 
 use crate::series::Seasons;
 
-/// What a member sees: the values up to an origin, on the scale on which they are modelled.
+/// The input of a member: the values up to an origin, on the modelling scale.
 #[derive(Clone, Copy, Debug)]
 pub struct Past<'a> {
-    /// Values in order of time, one per step, without a gap.
+    /// One value per step, in time order and without gaps.
     pub z: &'a [f64],
-    /// The step of the long season that the first value is in.
+    /// Position of the first value within the long season.
     pub phase: usize,
     /// The lengths of the seasons, in steps.
     pub seasons: Seasons,
 }
 
 impl<'a> Past<'a> {
-    /// The step of the long season of the value at `at`, which may be in the future.
+    /// Returns the position of index `at` within the long season. `at` may be in the future.
     pub fn long(&self, at: usize) -> usize {
         (self.phase + at) % self.seasons.long
     }
 
-    /// The step of the short season of the value at `at`, which may be in the future.
+    /// Returns the position of index `at` within the short season. `at` may be in the future.
     pub fn short(&self, at: usize) -> usize {
         self.long(at) % self.seasons.short
     }
 
-    /// The same past, as it was after its first `values` values.
+    /// Truncates to the first `values` values.
     pub fn until(self, values: usize) -> Self {
         Self { z: &self.z[..values.min(self.z.len())], ..self }
     }
 
-    /// The last `values` values, or all.
+    /// Returns up to `values` of the most recent values.
     pub fn last(&self, values: usize) -> &'a [f64] {
         &self.z[self.z.len().saturating_sub(values)..]
     }
@@ -41,17 +41,17 @@ impl<'a> Past<'a> {
 
 /// A fitted method.
 pub trait Member: Sized {
-    /// One word for tables.
+    /// One-word name for tables.
     const NAME: &'static str;
-    /// What it does, in one line.
+    /// One-line description.
     const SUMMARY: &'static str;
 
-    /// Values that it needs to be fitted.
+    /// Returns the minimum number of values required for fitting.
     fn needs(seasons: Seasons) -> usize;
 
-    /// Fits it; `None` where the values do not determine it.
+    /// Fits the method. Returns `None` if the values do not determine its parameters.
     fn fit(past: &Past<'_>) -> Option<Self>;
 
-    /// The `horizon` values after `past`, which may have grown since the fit.
+    /// Forecasts the `horizon` values after `past`, which may have grown since the fit.
     fn forecast(&self, past: &Past<'_>, horizon: usize) -> Vec<f64>;
 }

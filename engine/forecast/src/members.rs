@@ -14,7 +14,7 @@ use crate::member::{Member, Past};
 use crate::series::Seasons;
 use serde::{Deserialize, Serialize};
 
-/// Lists the members once: their kinds, their fitted form, and the calls that reach them.
+/// Generates the `Kind` and `Fit` enums and their dispatch methods from one list of members.
 macro_rules! catalogue {
     ($($kind:ident = $member:ty),+ $(,)?) => {
         /// A forecasting method.
@@ -31,25 +31,25 @@ macro_rules! catalogue {
         }
 
         impl Kind {
-            /// All methods, in the order of the catalogue.
+            /// All methods, in catalogue order.
             pub const ALL: &[Self] = &[$(Self::$kind,)+];
 
-            /// One word for tables.
+            /// Returns a one-word name for tables.
             pub const fn name(self) -> &'static str {
                 match self { $(Self::$kind => <$member>::NAME,)+ }
             }
 
-            /// What it does, in one line.
+            /// Returns a one-line description.
             pub const fn summary(self) -> &'static str {
                 match self { $(Self::$kind => <$member>::SUMMARY,)+ }
             }
 
-            /// Values that it needs to be fitted.
+            /// Returns the minimum number of values required for fitting.
             pub fn needs(self, seasons: Seasons) -> usize {
                 match self { $(Self::$kind => <$member>::needs(seasons),)+ }
             }
 
-            /// Fits it, where there is enough to fit it to.
+            /// Fits the method, or returns `None` if there are too few values.
             pub(crate) fn fit(self, past: &Past<'_>) -> Option<Fit> {
                 if past.z.len() < self.needs(past.seasons).max(1) {
                     return None;
@@ -59,7 +59,6 @@ macro_rules! catalogue {
         }
 
         impl Fit {
-            /// The method.
             pub(crate) fn kind(&self) -> Kind {
                 match self { $(Self::$kind(_) => Kind::$kind,)+ }
             }
@@ -83,18 +82,18 @@ catalogue! {
 }
 
 impl Kind {
-    /// The methods that are mixed by their errors.
+    /// The ensemble members, weighted by their errors.
     pub const MIXED: [Self; 4] = [Self::Lagged, Self::Daily, Self::Smoothed, Self::Decomposed];
 
-    /// The methods that everything else has to beat.
+    /// The baselines that the other methods must beat.
     pub const FLOORS: [Self; 2] = [Self::Seasonal, Self::Flat];
 }
 
-/// Recursive forecasts stay within the range of the past, widened on both sides by this share of
-/// it: an autoregression that is fitted to few values may otherwise grow without bound.
+/// Recursive forecasts are clamped to the observed range, extended on both sides by this fraction
+/// of it. An autoregression fitted to few values could otherwise diverge.
 const WIDENED: f64 = 0.5;
 
-/// The range that forecasts may take: that of `values`, widened.
+/// Returns the permitted forecast range: the range of `values` plus a margin.
 pub(crate) fn range(values: &[f64]) -> (f64, f64) {
     let low = values.iter().copied().fold(f64::INFINITY, f64::min);
     let high = values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
@@ -102,7 +101,8 @@ pub(crate) fn range(values: &[f64]) -> (f64, f64) {
     (low - extra, high + extra)
 }
 
-/// Lags in ascending order, each once, of those that leave half of `values` to be fitted to.
+/// Sorts and deduplicates the lags, dropping any that leave fewer than half of `values` for
+/// fitting.
 fn lags(wanted: impl IntoIterator<Item = usize>, values: usize) -> Vec<usize> {
     let mut lags: Vec<usize> =
         wanted.into_iter().filter(|lag| *lag > 0 && *lag <= values / 2).collect();

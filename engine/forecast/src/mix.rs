@@ -1,18 +1,19 @@
-//! Mixing forecasts by how well they did (Bates and Granger: "The combination of forecasts", 1969,
-//! weights by inverse squared errors; sharper weights fit the wide differences between methods of
-//! different kinds).
+//! Error-weighted forecast combination.
+//!
+//! Bates and Granger ("The combination of forecasts", 1969) weight by inverse squared error. The
+//! weights here are sharper, because methods of different kinds differ widely in accuracy.
 
 use crate::stats::mean;
 use crate::validation::{Plan, Record};
 
-/// Weights fall with this power of the error.
+/// Weights are inversely proportional to this power of the error.
 const POWER: i32 = 4;
 
-/// Weights that add up to 1, of mean absolute errors.
+/// Converts mean absolute errors to weights that sum to 1.
 pub(crate) fn weights(errors: &[f64]) -> Vec<f64> {
     let least = errors.iter().copied().fold(f64::INFINITY, f64::min);
     let raw = |error: &f64| match least {
-        // A method without any error takes all.
+        // Methods with zero error get all the weight.
         l if l <= 0.0 => f64::from(u8::from(*error <= 0.0)),
         l => (l / error).powi(POWER),
     };
@@ -21,21 +22,22 @@ pub(crate) fn weights(errors: &[f64]) -> Vec<f64> {
     raw.iter().map(|w| w / total).collect()
 }
 
-/// The weighted mean of forecasts.
+/// Returns the weighted mean of `forecasts`.
 pub(crate) fn mixed(forecasts: &[&[f64]], weights: &[f64]) -> Vec<f64> {
     let horizon = forecasts.iter().map(|f| f.len()).min().unwrap_or(0);
     let at = |h: usize| forecasts.iter().zip(weights).map(|(f, w)| f[h] * w).sum();
     (0..horizon).map(at).collect()
 }
 
-/// Errors of each method over the origins `of`, on the scale of the series.
+/// Returns each method's mean error over `origins`, on the modelling scale.
 pub(crate) fn errors(records: &[&Record], of: impl Iterator<Item = usize> + Clone) -> Vec<f64> {
     let over =
         |r: &&Record| mean(&of.clone().map(|k| r.measured.scaled_errors[k]).collect::<Vec<f64>>());
     records.iter().map(over).collect()
 }
 
-/// What a mix would have forecast from each origin, its weights taken from the other origins.
+/// Returns the cross-validated ensemble forecast for each origin, with weights derived from the
+/// other origins.
 pub(crate) fn validated(records: &[&Record], plan: &Plan) -> Vec<Vec<f64>> {
     let from = |k: usize| {
         let others: Vec<usize> = plan.others(k).collect();

@@ -1,10 +1,10 @@
-//! A fitted forecaster of one series, and the rule by which it chose.
+//! Model fitting and selection for one series.
 //!
-//! One rule serves every series. The four methods of [`Kind::MIXED`] are mixed by their
-//! errors. Where the seasons are weak ([`crate::strength::WEAK`]) simpler methods get
-//! their chance: the profile for counts, where it is about as good; otherwise any of the others
-//! that is better on the whole and on most origins. Strongly seasonal series are never given to a
-//! simple method: one that won there on a few origins lost on the next.
+//! Every series uses the same selection rule. The four methods of [`Kind::ENSEMBLE`] are combined
+//! with error-based weights. If seasonality is weak ([`crate::strength::WEAK`]), a simpler method
+//! can replace the ensemble: the profile method for counts if it is about as accurate, otherwise
+//! any method that is better both overall and on most origins. Strongly seasonal series always use
+//! the ensemble, because simple methods that won on a few origins lost on the following ones.
 
 use crate::forecast::{Band, Forecast, Method};
 use crate::limits::{HORIZON_SEASONS, LEVELS};
@@ -19,65 +19,63 @@ use crate::strength::{Strength, WEAK};
 use crate::validation::{Measured, Record, Scaled, Validation};
 use serde::{Deserialize, Serialize};
 
-/// Why there is no forecast.
+/// An error from fitting or forecasting.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// Nothing can be measured on so little.
+    /// The series is too short to validate a model.
     #[error("{found} steps are too few: {least} are needed, two short seasons")]
     Short {
-        /// Steps of the series.
+        /// Steps in the series.
         found: usize,
-        /// Steps needed.
+        /// Steps required.
         least: usize,
     },
-    /// A horizon of nothing, or beyond the limit.
+    /// The horizon is zero or exceeds the limit.
     #[error("a horizon of {asked} steps; 1 to {most} can be forecast")]
     Horizon {
-        /// Steps asked for.
         asked: usize,
-        /// Steps at most.
         most: usize,
     },
-    /// A level that is no probability.
+    /// A level is not strictly between 0 and 1.
     #[error("an interval at level {0}; levels lie between 0 and 1")]
     Level(f64),
     /// Too many levels.
     #[error("{0} levels; at most {LEVELS}")]
     Levels(usize),
-    /// A value came that the model's scale has no place for: the first 0 of a series that had only
-    /// positive values, or the first negative one.
+    /// A value is outside the domain of the model's scale: the first 0 in a positive series, or the
+    /// first negative value.
     #[error("a value has come that the model's scale has no place for: fit anew")]
     Scale,
-    /// A series on another grid than the model's.
+    /// The series and the model have different grids.
     #[error("the series has another grid than the one that the model was fitted to")]
     Grid,
 }
 
-/// What is forecast.
+/// The horizon and interval levels of a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Settings {
-    /// Steps.
+    /// Number of steps to forecast.
     pub horizon: usize,
-    /// Probabilities of the intervals.
+    /// Nominal coverage of each prediction interval.
     pub levels: Vec<f64>,
 }
 
 impl Default for Settings {
-    /// Three days of hours at 80 and 95 %.
+    /// Returns a horizon of 72 steps (three days of hours) with 80% and 95% intervals.
     fn default() -> Self {
         Self { horizon: 72, levels: vec![0.8, 0.95] }
     }
 }
 
-/// A method with its part in the forecast.
+/// A fitted method and its ensemble weight.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Part {
     weight: f64,
     fit: Fit,
 }
 
-/// A fitted forecaster: parameters, weights, residuals. Plain data, to be stored; it forecasts from
-/// any later state of its series, and is fitted anew when it pleases the caller.
+/// A fitted model: parameters, weights and residuals. It is serializable and can forecast from any
+/// later state of its series. The caller decides when to refit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Model {
     settings: Settings,
@@ -94,20 +92,21 @@ pub struct Model {
 /// Mean absolute errors on past origins, in the units of the series.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Errors {
-    /// Of what was chosen.
+    /// Error of the selected model.
     pub chosen: f64,
-    /// Of each method alone.
+    /// Error of each individual method.
     pub alone: Vec<(Kind, f64)>,
 }
 
-/// An alternative replaces the mix when it wins this many of eight origins: fewer are luck.
+/// An alternative replaces the ensemble if it wins at least six of eight origins. Fewer wins can be
+/// chance.
 const WINS: (usize, usize) = (6, 8);
 
-/// The profile may be this much worse than the mix, for counts with weak seasons: it is the simpler
-/// one, and its error on a week of origins is a matter of luck.
+/// For weakly seasonal counts, the profile method is preferred up to this multiple of the
+/// ensemble's error. It is simpler, and errors over one week of origins are noisy.
 const TOLERANCE: f64 = 1.05;
 
-/// What was chosen, and how it did.
+/// The selected methods and their validation results.
 struct Choice {
     parts: Vec<(f64, Kind)>,
     measured: Measured,
@@ -118,7 +117,7 @@ impl Choice {
         Self { parts: vec![(1.0, record.kind)], measured: record.measured.clone() }
     }
 
-    /// A mix of the records.
+    /// Combines `pool` into an ensemble.
     fn mixed(pool: &[&Record], validation: &Validation<'_>) -> Self {
         let measured = validation.measured(mix::validated(pool, &validation.plan));
         let all = 0..validation.plan.origins.len();
@@ -127,7 +126,7 @@ impl Choice {
         Self { parts, measured }
     }
 
-    /// The rule; see the module.
+    /// Applies the selection rule described in the module documentation.
     fn of(records: &[Record], validation: &Validation<'_>, strength: Strength) -> Self {
         let (pool, others): (Vec<&Record>, Vec<&Record>) =
             records.iter().partition(|r| Kind::MIXED.contains(&r.kind));
@@ -156,11 +155,11 @@ impl Choice {
 }
 
 impl Model {
-    /// Fits and chooses.
+    /// Fits all methods and selects among them.
     ///
     /// # Errors
-    /// [`Error::Short`] for less than two short seasons; [`Error::Horizon`], [`Error::Level`],
-    /// [`Error::Levels`].
+    /// Returns [`Error::Short`] if the series has fewer than two short seasons, and
+    /// [`Error::Horizon`], [`Error::Level`] or [`Error::Levels`] if the settings are invalid.
     pub fn fit(series: &Series, settings: &Settings) -> Result<Self, Error> {
         check(series, settings)?;
         let series = series.fitted_part();
@@ -192,11 +191,11 @@ impl Model {
         })
     }
 
-    /// What comes after `series`, which may have grown since the fit.
+    /// Forecasts the steps after `series`, which may have grown since the fit.
     ///
     /// # Errors
-    /// [`Error::Grid`] and [`Error::Short`], when it is not the series of the fit; [`Error::Scale`]
-    /// when the model has to be fitted anew.
+    /// Returns [`Error::Grid`] or [`Error::Short`] if `series` is not the fitted series, and
+    /// [`Error::Scale`] if the model must be refitted.
     pub fn forecast(&self, series: &Series) -> Result<Forecast, Error> {
         if series.grid() != self.grid {
             return Err(Error::Grid);
@@ -207,7 +206,7 @@ impl Model {
             Some(shift) => known.since(known.place(shift.at)),
             None => known,
         };
-        // In logarithms a 0 would be an enormous outlier.
+        // On a log scale, a 0 would be an enormous outlier.
         if !self.scale.holds(known.values()) {
             return Err(Error::Scale);
         }
@@ -234,28 +233,27 @@ impl Model {
         })
     }
 
-    /// The methods with their weights, which add up to 1.
+    /// Returns the methods with their weights, which sum to 1.
     pub fn methods(&self) -> Vec<Method> {
         let of = |p: &Part| Method { kind: p.fit.kind(), weight: p.weight };
         self.parts.iter().map(of).collect()
     }
 
-    /// How the methods did on past origins.
+    /// Returns the errors on past origins.
     pub const fn errors(&self) -> &Errors {
         &self.errors
     }
 
-    /// How strong trend and seasons are.
+    /// Returns the strength of the trend and the seasons.
     pub const fn strength(&self) -> Strength {
         self.strength
     }
 
-    /// The shift after which the model starts.
+    /// Returns the level shift at which the training data starts.
     pub const fn shift(&self) -> Option<Shift> {
         self.shift
     }
 
-    /// What is forecast.
     pub const fn settings(&self) -> &Settings {
         &self.settings
     }
@@ -274,7 +272,7 @@ fn check(series: &Series, settings: &Settings) -> Result<(), Error> {
     check_levels(&settings.levels)
 }
 
-/// Whether levels are few, and between 0 and 1.
+/// Checks the number of levels and that each is strictly between 0 and 1.
 pub(crate) fn check_levels(levels: &[f64]) -> Result<(), Error> {
     if levels.len() > LEVELS {
         return Err(Error::Levels(levels.len()));

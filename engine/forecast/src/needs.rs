@@ -1,83 +1,81 @@
-//! What a forecast will cost: analysts' minutes, scoring cores, room in streams.
+//! Capacity planning: converts a forecast to analyst minutes, scoring cores and stream throughput.
 
 use crate::forecast::{Band, Forecast};
 use serde::{Deserialize, Serialize};
 
-/// Why no need can be told.
+/// An error from estimating capacity.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// A cost that is no cost.
+    /// A cost parameter is out of range.
     #[error("{name} of {value}: it must be finite and {must}")]
     Cost {
-        /// Which.
         name: &'static str,
-        /// Its value.
         value: f64,
-        /// What it must be.
+        /// The violated constraint.
         must: &'static str,
     },
 }
 
-/// What one event costs. The forecast counts events per step.
+/// The cost of one event, for forecasts of events per step.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Costs {
-    /// Incidents that an event leads to, on average.
+    /// Average number of incidents per event.
     pub incidents_per_event: f64,
-    /// Minutes of an analyst per incident.
+    /// Analyst minutes per incident.
     pub minutes_per_incident: f64,
-    /// Seconds of one core that scoring an event takes.
+    /// CPU seconds to score one event.
     pub core_secs_per_event: f64,
-    /// The share of a core that may be busy: queues grow without bound near 1.
+    /// Target core utilisation. Queues grow without bound near 1.
     pub utilisation: f64,
-    /// How much faster than on average events arrive in the busiest second of a step.
+    /// Ratio of the event rate in the busiest second of a step to the mean rate.
     pub peak_to_mean: f64,
 }
 
-/// A need by step, with its intervals.
+/// The demand for one resource per step, with prediction intervals.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Need {
-    /// The expected need of each step.
     pub mean: Vec<f64>,
-    /// Its intervals, at the levels of the forecast.
+    /// Intervals at the levels of the forecast.
     pub bands: Vec<Band>,
 }
 
 impl Need {
-    /// Needs are proportional to events, so that intervals scale with the points.
+    /// Scales a forecast by `factor`. Demand is proportional to events, so the intervals scale with
+    /// the points.
     fn of(forecast: &Forecast, factor: f64) -> Self {
         let scaled = |values: &[f64]| values.iter().map(|v| v.max(0.0) * factor).collect();
         let band = |b: &Band| Band { level: b.level, low: scaled(&b.low), high: scaled(&b.high) };
         Self { mean: scaled(&forecast.mean), bands: forecast.bands.iter().map(band).collect() }
     }
 
-    /// The expected sum over all steps.
+    /// Returns the expected total over all steps.
     pub fn total(&self) -> f64 {
         self.mean.iter().sum()
     }
 
-    /// The largest upper bound of a band over all steps; `None` where there is no such band.
+    /// Returns the largest upper bound at `level`, or `None` if there is no band at that level.
     pub fn peak(&self, level: f64) -> Option<f64> {
         let band = self.bands.iter().find(|b| b.level == level)?;
         Some(band.high.iter().copied().fold(0.0, f64::max))
     }
 }
 
-/// What a forecast needs.
+/// The resources required to handle a forecast load.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Needs {
-    /// Minutes of analysts in each step.
+    /// Analyst minutes per step.
     pub analyst_minutes: Need,
-    /// Cores that score, during each step.
+    /// Scoring cores in use during each step.
     pub scoring_cores: Need,
     /// Events per second that streams must carry in the busiest second of each step.
     pub stream_events_per_sec: Need,
 }
 
-/// The needs of a forecast of events per step. Values below 0 need nothing.
+/// Estimates the capacity required for a forecast of events per step. Negative values count as 0.
 ///
 /// # Errors
-/// [`Error::Cost`] for a cost that is negative or not finite, a utilisation that is not above 0 and
-/// at most 1, or a peak below the mean.
+/// Returns [`Error::Cost`] if a cost is negative or not finite, the utilisation is outside `(0,
+/// 1]`, or the peak is below the mean.
 pub fn needs(forecast: &Forecast, costs: &Costs) -> Result<Needs, Error> {
     let from = |name, value: f64, least: f64, must| {
         let fits = value.is_finite() && value >= least;

@@ -1,60 +1,60 @@
-//! What happens to a forecast as values arrive: its intervals widen or narrow until they hold the
-//! share of values that they promise, and its errors run beside those of the floors.
+//! Online calibration. As observations arrive, the intervals widen or narrow towards their nominal
+//! coverage, and the forecast error is tracked against the baselines.
 //!
-//! Adaptive conformal inference (Gibbs and Candès: "Adaptive conformal inference under distribution
-//! shift", NeurIPS 2021): after each value the tail that is left out moves by a small step against
-//! what was seen. Whatever the values do, the share outside comes within `(1 + step) / (step · n)`
-//! of the promise after n values.
+//! This is adaptive conformal inference (Gibbs and Candès, "Adaptive conformal inference under
+//! distribution shift", NeurIPS 2021): each observation moves the miscoverage rate by a small step
+//! that counteracts the outcome. For any sequence of n values, the empirical miscoverage is within
+//! `(1 + step) / (step · n)` of the target.
 
 use crate::forecast::{Band, Forecast};
 use crate::members::Kind;
 use crate::model::{Error, check_levels};
 use serde::{Deserialize, Serialize};
 
-/// How far a tail moves after a value, as in the paper's volatility study the order of 1 %: the
-/// share is right after a few days of hours, without intervals that jump.
+/// Step size of the miscoverage rate, on the order of 1% as in the paper's volatility study.
+/// Coverage converges after a few days of hourly data without abrupt interval changes.
 const STEP: f64 = 0.01;
 
-/// A running error forgets with this half-life, in values: two days of hours.
+/// Half-life of the running errors, in observations: two days of hourly data.
 const HALF_LIFE: f64 = 48.0;
 
-/// Values before a floor may take over: a day of hours.
+/// Observations required before falling back to a baseline: one day of hourly data.
 const LEAST: u64 = 24;
 
-/// A floor takes over when its running error is below this share of the forecast's; the forecast
-/// comes back when it is no worse than the floor. The gap keeps them from alternating.
+/// A baseline takes over when its running error is below this fraction of the forecast's. The
+/// forecast returns once it is no worse than the baseline. The hysteresis prevents flapping.
 const BETTER: f64 = 0.9;
 
-/// The tail that an interval leaves out is kept in this range: an interval of everything, which the
-/// theory has beyond it, helps nobody.
+/// Bounds on the miscoverage rate. Beyond them the theory yields an unbounded interval, which is
+/// useless.
 const TAILS: (f64, f64) = (0.001, 0.999);
 
-/// How often an interval held what came.
+/// The empirical coverage of one prediction interval.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Coverage {
-    /// The share that is promised.
+    /// Nominal coverage.
     pub level: f64,
-    /// Values seen.
+    /// Number of observations.
     pub seen: u64,
-    /// Values that were inside the adapted interval.
+    /// Observations inside the adapted interval.
     pub inside: u64,
-    /// The tail that the interval leaves out now; `1 − level` to begin with.
+    /// Current miscoverage rate, initially `1 − level`.
     pub tail: f64,
 }
 
 impl Coverage {
-    /// The share inside; `None` before the first value.
+    /// Returns the empirical coverage, or `None` before the first observation.
     pub fn share(&self) -> Option<f64> {
         (self.seen > 0).then(|| self.inside as f64 / self.seen as f64)
     }
 
-    /// The level at which the interval is taken now.
+    /// Returns the level at which the interval is currently computed.
     pub fn adapted_level(&self) -> f64 {
         1.0 - self.tail.clamp(TAILS.0, TAILS.1)
     }
 }
 
-/// A running mean absolute error that forgets.
+/// An exponentially weighted mean absolute error.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Running {
     sum: f64,
@@ -72,7 +72,7 @@ impl Running {
     }
 }
 
-/// The state of a series' forecasts: plain data, to be stored; of a fixed size.
+/// The calibration state of one series. It is serializable and has a fixed size.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Online {
     coverage: Vec<Coverage>,
@@ -83,10 +83,10 @@ pub struct Online {
 }
 
 impl Online {
-    /// For intervals at `levels`.
+    /// Creates the state for intervals at `levels`.
     ///
     /// # Errors
-    /// [`Error::Level`], [`Error::Levels`].
+    /// Returns [`Error::Level`] or [`Error::Levels`] if the levels are invalid.
     pub fn new(levels: &[f64]) -> Result<Self, Error> {
         check_levels(levels)?;
         let of = |level: &f64| Coverage { level: *level, seen: 0, inside: 0, tail: 1.0 - level };
@@ -99,8 +99,8 @@ impl Online {
         })
     }
 
-    /// Takes in the value that came at a step of a forecast, as the model gave it. A step beyond
-    /// the forecast, or a value that is not finite, changes nothing.
+    /// Records the `actual` value at `step` of an unadapted forecast. Ignores non-finite values and
+    /// steps beyond the forecast.
     pub fn observe(&mut self, forecast: &Forecast, step: usize, actual: f64) {
         let Some(mean) = forecast.mean.get(step).filter(|_| actual.is_finite()) else { return };
         let shown = self.point(forecast, step).unwrap_or(*mean);
@@ -123,7 +123,7 @@ impl Online {
         self.fallen_back = self.better_floor();
     }
 
-    /// The floor that should be shown instead of the forecast.
+    /// Returns the baseline that should replace the forecast, if any.
     fn better_floor(&self) -> Option<Kind> {
         let used = self.floors.iter().filter(|(_, running)| running.weight > 0.0);
         let (kind, best) = used.min_by(|a, b| a.1.mean().total_cmp(&b.1.mean()))?;
@@ -135,8 +135,7 @@ impl Online {
         self.fallen_back.and_then(|kind| floor(forecast, kind, step))
     }
 
-    /// A forecast as it should be shown: with adapted intervals and, where a floor has done
-    /// better, with the floor's points.
+    /// Returns the forecast with adapted intervals, and with a baseline's points during a fallback.
     #[must_use]
     pub fn adapted(&self, forecast: &Forecast) -> Forecast {
         let of = |(step, mean): (usize, &f64)| self.point(forecast, step).unwrap_or(*mean);
@@ -149,22 +148,22 @@ impl Online {
         Forecast { mean, bands, ..forecast.clone() }
     }
 
-    /// How often each interval held what came.
+    /// Returns the empirical coverage of each interval.
     pub fn coverage(&self) -> &[Coverage] {
         &self.coverage
     }
 
-    /// The running mean absolute error of the forecasts.
+    /// Returns the running mean absolute error of the forecasts.
     pub fn error(&self) -> f64 {
         self.own.mean()
     }
 
-    /// The running mean absolute errors of the floors.
+    /// Returns the running mean absolute error of each baseline.
     pub fn floor_errors(&self) -> Vec<(Kind, f64)> {
         self.floors.iter().map(|(kind, running)| (*kind, running.mean())).collect()
     }
 
-    /// The floor that is shown instead of the forecast, as it has done better lately.
+    /// Returns the baseline that currently replaces the forecast because of its lower recent error.
     pub const fn fallen_back(&self) -> Option<Kind> {
         self.fallen_back
     }

@@ -1,25 +1,25 @@
-//! The scale on which a series is modelled. What grows in proportion (traffic, load) has an even
-//! spread in logarithms, counts have one in square roots (Bartlett: "The use of transformations",
-//! Biometrics 1947).
+//! Variance-stabilizing transforms: logarithms for multiplicative quantities such as traffic and
+//! load, and square roots for counts (Bartlett, "The use of transformations", Biometrics 1947).
 
 use serde::{Deserialize, Serialize};
 
-/// A monotone change of scale with its inverse.
+/// An invertible monotone transform.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum Scale {
-    /// Natural logarithm; for values above 0.
+    /// Natural logarithm, for positive values.
     Log,
-    /// Square root; for values from 0.
+    /// Square root, for non-negative values.
     Root,
-    /// Values as they are.
+    /// No transform.
     Identity,
 }
 
-/// Exponents beyond this overflow what later gets squared.
+/// Larger exponents overflow when the result is later squared.
 const LOG_MOST: f64 = 300.0;
 
 impl Scale {
-    /// The scale for `values`: logarithms where all are positive, roots where none is negative.
+    /// Selects the logarithm if all values are positive, the square root if none is negative, and
+    /// the identity otherwise.
     pub fn of(values: &[f64]) -> Self {
         let least = values.iter().copied().fold(f64::INFINITY, f64::min);
         match least {
@@ -29,7 +29,7 @@ impl Scale {
         }
     }
 
-    /// Whether it has a place for all of these.
+    /// Returns whether all values are in the domain of the transform.
     pub(crate) fn holds(self, values: &[f64]) -> bool {
         match self {
             Self::Log => values.iter().all(|v| *v > 0.0),
@@ -38,7 +38,7 @@ impl Scale {
         }
     }
 
-    /// A value on this scale. One that the scale has no place for goes to the nearest place.
+    /// Transforms `value`, clamping it to the domain.
     pub fn to(self, value: f64) -> f64 {
         match self {
             Self::Log => value.max(f64::MIN_POSITIVE).ln(),
@@ -47,7 +47,7 @@ impl Scale {
         }
     }
 
-    /// Back from this scale.
+    /// Applies the inverse transform.
     pub fn from(self, z: f64) -> f64 {
         match self {
             Self::Log => z.min(LOG_MOST).exp(),

@@ -1,4 +1,4 @@
-//! A series: values on a regular grid of time, without a gap. Rows become one in `rows`.
+//! Gap-free time series on a regular grid. The `rows` module builds one from raw rows.
 
 mod rows;
 
@@ -10,50 +10,43 @@ use crate::scale::Scale;
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 
-/// Why there is no series.
+/// An error from building a grid or series.
 #[derive(Debug, Clone, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// The grid has no seasons that a forecast could use.
+    /// The step length implies no usable seasons.
     #[error(
         "steps of {step_secs} s do not divide a day into 4 to 288 parts, nor are they days; \
          give the lengths of the seasons"
     )]
     Step {
-        /// Seconds of a step.
         step_secs: u32,
     },
-    /// Seasons that do not fit each other, or are too long.
+    /// The season lengths are incompatible or too long.
     #[error(
         "a season of {long} steps with one of {short} in it: each must be 2 to {LONG_SEASON} \
          steps, and the short one divide the long one"
     )]
     Seasons {
-        /// Steps of the short season.
         short: usize,
-        /// Steps of the long season.
         long: usize,
     },
-    /// No rows, or none with a value.
+    /// No row has a value.
     #[error("there is no row with a value")]
     Empty,
-    /// Over a limit.
+    /// A size limit was exceeded.
     #[error("{found} {what}; at most {most} make a series")]
     TooMany {
-        /// Rows or steps.
+        /// `"rows"` or `"steps"`.
         what: &'static str,
-        /// How many there are.
         found: usize,
-        /// How many may be.
         most: usize,
     },
-    /// A row cannot be used.
+    /// A row is invalid.
     #[error("row {row}: {value} {problem}")]
     Row {
-        /// Counted from 0, in the order given.
+        /// Zero-based index in input order.
         row: usize,
-        /// Its value.
         value: f64,
-        /// What is wrong with it.
         problem: &'static str,
     },
 }
@@ -61,13 +54,13 @@ pub enum Error {
 /// The lengths of two seasons, in steps; a day and a week for an hourly grid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Seasons {
-    /// The short one. It divides the long one.
+    /// Must divide the long season.
     pub short: usize,
-    /// The long one; equal to the short one where there is only one.
+    /// Equal to `short` if there is only one season.
     pub long: usize,
 }
 
-/// How time is cut.
+/// The step length and seasons of a series.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Grid {
     step_secs: u32,
@@ -75,13 +68,13 @@ pub struct Grid {
 }
 
 impl Grid {
-    /// Hours, with a day and a week.
+    /// Hourly steps with daily and weekly seasons.
     pub const HOURLY: Self = Self { step_secs: 3_600, seasons: Seasons { short: 24, long: 168 } };
 
-    /// Steps of `step_secs` seconds, with a day and a week; for steps of a day with a week alone.
+    /// Creates a grid with daily and weekly seasons. Daily steps get only the weekly season.
     ///
     /// # Errors
-    /// [`Error::Step`] where a day is not 4 to 288 steps, or one.
+    /// Returns [`Error::Step`] unless a day is exactly 1 step or 4 to 288 steps.
     pub fn of_step(step_secs: u32) -> Result<Self, Error> {
         const DAY: u32 = 86_400;
         if step_secs == DAY {
@@ -97,10 +90,11 @@ impl Grid {
         Ok(Self { step_secs, seasons: Seasons { short, long: 7 * short } })
     }
 
-    /// Steps of `step_secs` seconds with other seasons.
+    /// Creates a grid with custom seasons.
     ///
     /// # Errors
-    /// [`Error::Step`] for a step of nothing, [`Error::Seasons`].
+    /// Returns [`Error::Step`] if `step_secs` is 0, or [`Error::Seasons`] if the seasons are
+    /// invalid.
     pub fn with_seasons(step_secs: u32, seasons: Seasons) -> Result<Self, Error> {
         let Seasons { short, long } = seasons;
         if step_secs == 0 {
@@ -112,44 +106,42 @@ impl Grid {
         Ok(Self { step_secs, seasons })
     }
 
-    /// Seconds of a step.
     pub const fn step_secs(&self) -> u32 {
         self.step_secs
     }
 
-    /// The seasons.
     pub const fn seasons(&self) -> Seasons {
         self.seasons
     }
 
-    /// The step that a time is in, counted from the Unix epoch.
+    /// Returns the step that contains `time`, counted from the Unix epoch.
     pub fn step_of(&self, time: Timestamp) -> i64 {
         time.secs().div_euclid(i64::from(self.step_secs))
     }
 
-    /// When a step begins.
+    /// Returns the start time of `step`.
     pub fn time_of(&self, step: i64) -> Timestamp {
         let secs = step.saturating_mul(i64::from(self.step_secs));
         Timestamp::from_micros(secs.saturating_mul(1_000_000))
     }
 }
 
-/// Values on a grid, without a gap.
+/// A gap-free series of values on a grid.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Series {
     grid: Grid,
     first: i64,
     values: Vec<f64>,
-    /// Places of values that were not observed, ascending.
+    /// Indices of imputed values, ascending.
     filled: Vec<usize>,
 }
 
 impl Series {
-    /// A series of `values`, the first of which is of the step that `start` is in.
+    /// Creates a series whose first value belongs to the step that contains `start`.
     ///
     /// # Errors
-    /// [`Error::Empty`], [`Error::TooMany`], and [`Error::Row`] for a value that is not finite or
-    /// beyond [`VALUE`].
+    /// Returns [`Error::Empty`], [`Error::TooMany`], or [`Error::Row`] if a value is not finite or
+    /// exceeds [`MAX_VALUE`].
     pub fn new(grid: Grid, start: Timestamp, values: Vec<f64>) -> Result<Self, Error> {
         if values.is_empty() {
             return Err(Error::Empty);
@@ -163,11 +155,10 @@ impl Series {
         Ok(Self { grid, first: grid.step_of(start), values, filled: Vec::new() })
     }
 
-    /// Adds the value of the next step. Of a series that is as long as it may be, the oldest value
-    /// goes.
+    /// Appends the next value, dropping the oldest one if the series is at its maximum length.
     ///
     /// # Errors
-    /// [`Error::Row`] for a value that is not finite or beyond [`VALUE`].
+    /// Returns [`Error::Row`] if the value is not finite or exceeds [`MAX_VALUE`].
     pub fn push(&mut self, value: f64) -> Result<(), Error> {
         check(self.values.len(), value)?;
         if self.values.len() == STEPS {
@@ -180,47 +171,45 @@ impl Series {
         Ok(())
     }
 
-    /// How time is cut.
     pub const fn grid(&self) -> Grid {
         self.grid
     }
 
-    /// The values, in order of time.
+    /// Returns the values in time order.
     pub fn values(&self) -> &[f64] {
         &self.values
     }
 
-    /// How many steps it has.
     pub fn len(&self) -> usize {
         self.values.len()
     }
 
-    /// No series is empty.
+    /// Returns `false`, because a series always has a value.
     pub fn is_empty(&self) -> bool {
         self.values.is_empty()
     }
 
-    /// When the value at a place begins, which may be in the future.
+    /// Returns the start time of index `at`, which may be in the future.
     pub fn time(&self, at: usize) -> Timestamp {
         self.grid.time_of(self.first.saturating_add(at as i64))
     }
 
-    /// When the step after the last one begins.
+    /// Returns the end of the last step.
     pub fn end(&self) -> Timestamp {
         self.time(self.len())
     }
 
-    /// Places of values that no row gave, ascending.
+    /// Returns the indices of imputed values, ascending.
     pub fn filled(&self) -> &[usize] {
         &self.filled
     }
 
-    /// Whether the values are counts: whole and not negative.
+    /// Returns whether all values are non-negative integers.
     pub fn is_of_counts(&self) -> bool {
         self.values.iter().all(|v| *v >= 0.0 && v.fract() == 0.0)
     }
 
-    /// The first `steps` steps of it, at least one.
+    /// Returns the first `steps` steps (at least one).
     #[must_use]
     pub fn until(&self, steps: usize) -> Self {
         let steps = steps.clamp(1, self.len());
@@ -228,7 +217,7 @@ impl Series {
         Self { values: self.values[..steps].to_vec(), filled, ..*self }
     }
 
-    /// What is left without the first `steps` steps; at least the last one stays.
+    /// Skips the first `steps` steps, always retaining the last one.
     #[must_use]
     pub fn since(&self, steps: usize) -> Self {
         let steps = steps.min(self.len() - 1);
@@ -237,29 +226,29 @@ impl Series {
         Self { grid: self.grid, first, values: self.values[steps..].to_vec(), filled }
     }
 
-    /// The latest part, which models are fitted to.
+    /// Returns the most recent part, to which models are fitted.
     pub(crate) fn fitted_part(&self) -> Self {
         let most = FITTED_SEASONS * self.grid.seasons.long;
         self.since(self.len().saturating_sub(most))
     }
 
-    /// The place of a time, within the series.
+    /// Returns the index of `time`, clamped to the series.
     pub(crate) fn place(&self, time: Timestamp) -> usize {
         let steps = self.grid.step_of(time).saturating_sub(self.first);
         usize::try_from(steps).unwrap_or(0).min(self.len() - 1)
     }
 
-    /// The step of the long season that the first value is in.
+    /// Returns the position of the first value within the long season.
     pub(crate) fn phase(&self) -> usize {
         self.first.rem_euclid(self.grid.seasons.long as i64) as usize
     }
 
-    /// The values on a scale.
+    /// Returns the values transformed by `scale`.
     pub(crate) fn on(&self, scale: Scale) -> Vec<f64> {
         self.values.iter().map(|v| scale.to(*v)).collect()
     }
 
-    /// What members see of values on a scale.
+    /// Wraps the transformed values `z` as input for members.
     pub(crate) fn past<'a>(&self, z: &'a [f64]) -> Past<'a> {
         Past { z, phase: self.phase(), seasons: self.grid.seasons }
     }

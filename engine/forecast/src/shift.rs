@@ -1,10 +1,10 @@
-//! Shifts of level: after one, what was before is of another series, and a model starts anew.
+//! Level shift detection. Models discard the data before a shift.
 //!
-//! The place is where the rank statistic of Pettitt ("A non-parametric approach to the change-point
-//! problem", Applied Statistics 1979) is largest over the medians of days. That test alone also
-//! fires on trends and slow swings, which models follow well with their whole past. So a shift must
-//! besides be several times as large as the spread of days on both sides: half of a straight line
-//! differs from its other half by under three of those spreads.
+//! The change point maximizes Pettitt's rank statistic ("A non-parametric approach to the
+//! change-point problem", Applied Statistics 1979) over daily medians. That test also fires on
+//! trends and slow oscillations, which models track well using the full history. A shift must
+//! therefore also be several times the day-to-day spread on both sides. The two halves of a
+//! straight line differ by less than three such spreads.
 
 use crate::scale::Scale;
 use crate::series::Series;
@@ -12,40 +12,41 @@ use crate::stats::{MAD_TO_SD, median, sorted};
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 
-/// Chance of a shift where there is none, of independent days.
+/// Significance level: the false positive rate for independent days.
 const SIGNIFICANCE: f64 = 0.01;
 
-/// Spreads between the levels, at least: far more than a straight line has, as a needless restart
-/// costs more than a late one.
+/// Minimum level difference, in spreads. It is far above that of a straight line, because an
+/// unnecessary restart costs more than a late one.
 const SPREADS: f64 = 10.0;
 
-/// Short seasons on both sides, at least: a week, so that no weekend is a shift.
+/// Minimum number of short seasons on each side. A full week prevents weekends from counting as
+/// shifts.
 const LEAST: usize = 7;
 
-/// How often the places of splits are corrected by each other.
+/// Number of passes that refine each split given its neighbours.
 const SWEEPS: usize = 3;
 
-/// Shifts that are listed, at most: who has more of them has no levels.
+/// Maximum number of reported shifts. A series with more has no stable levels.
 pub const MOST: usize = 16;
 
-/// A shift of level.
+/// A level shift.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Shift {
-    /// When the new level begins.
+    /// Start of the new level.
     pub at: Timestamp,
-    /// The median level before, in the units of the series.
+    /// Median level before the shift, in the units of the series.
     pub before: f64,
-    /// The median level since.
+    /// Median level after the shift.
     pub after: f64,
-    /// The chance of such a statistic without a shift.
+    /// The p-value of the test statistic.
     pub chance: f64,
 }
 
-/// The latest shift, if one is sure: after an earlier one was found, what follows is searched too.
+/// Returns the latest significant shift, searching again after each one it finds.
 pub fn latest(series: &Series) -> Option<Shift> {
     let mut from = 0;
     let mut found = None;
-    // Every round leaves less than before: it ends.
+    // Terminates because each iteration shortens the series.
     while let Some((at, shift)) = one(&series.since(from)) {
         from += at;
         found = Some(shift);
@@ -53,13 +54,13 @@ pub fn latest(series: &Series) -> Option<Shift> {
     found
 }
 
-/// All sure shifts, in order of time; of more than [`MOST`] the latest.
+/// Returns up to [`MAX_SHIFTS`] of the latest significant shifts, in time order.
 ///
-/// Binary segmentation (Vostrikova: "Detecting disorder in multidimensional random processes",
-/// 1981): both sides of a split are searched as series of their own. A side that still has shifts
-/// in it spreads widely, so splits are first made where the ranks alone ask for one; those that are
-/// no shift between the parts beside them are then given up, the weakest first. Levels and chances
-/// are those of these parts. Of levels that stay for less than two weeks some are missed.
+/// Uses binary segmentation (Vostrikova, "Detecting disorder in multidimensional random processes",
+/// 1981), which searches both sides of each split recursively. A segment that still contains shifts
+/// has a wide spread, so splits are first made on the rank test alone. Splits that are not
+/// significant between their adjacent segments are then removed, weakest first. Levels and p-values
+/// refer to those segments. Levels that last less than two weeks may be missed.
 pub fn all(series: &Series) -> Vec<Shift> {
     let days = Days::of(series);
     let mut bounds = vec![0, days.levels.len()];
@@ -78,17 +79,17 @@ pub fn all(series: &Series) -> Vec<Shift> {
     found[found.len().saturating_sub(MOST)..].to_vec()
 }
 
-/// Moves each bound to the likeliest split between its neighbours, and gives up those that are no
-/// sure shift there; the bounds that stay have the steps that are returned between them.
+/// Moves each bound to the best split between its neighbours and removes those that are not
+/// significant. Returns one split per remaining interior bound.
 fn prune(days: &[f64], bounds: &mut Vec<usize>) -> Vec<Step> {
     let judged = |near: &[usize]| Step::of(&days[near[0]..near[2]], near[1] - near[0]);
-    // Every round but the last leaves fewer bounds: it ends.
+    // Terminates because every iteration but the last removes a bound.
     loop {
         settle(days, bounds);
         let mut steps: Vec<Step> = bounds.windows(3).map(judged).collect();
         let before = steps.len();
         while let Some(weakest) = weakest(&steps).filter(|at| !steps[*at].is_sure()) {
-            // The parts beside it become one, which moves the judgement of its neighbours.
+            // Merging the adjacent segments changes the neighbouring splits.
             bounds.remove(weakest + 1);
             steps.remove(weakest);
             for at in weakest.saturating_sub(1)..(weakest + 1).min(steps.len()) {
@@ -121,7 +122,7 @@ fn weakest(steps: &[Step]) -> Option<usize> {
     (0..steps.len()).min_by(|a, b| strength(a).total_cmp(&strength(b)))
 }
 
-/// The most likely shift of a series, with its place.
+/// Returns the most likely shift and its index, if it is significant.
 fn one(series: &Series) -> Option<(usize, Shift)> {
     let days = Days::of(series);
     let (split, _) = likeliest(&days.levels);
@@ -132,11 +133,11 @@ fn one(series: &Series) -> Option<(usize, Shift)> {
     step.is_sure().then(|| (days.place(split), days.shift(series, &step, split)))
 }
 
-/// The medians of whole short seasons, counted back from the end.
+/// The medians of whole short seasons, aligned to the end of the series.
 struct Days {
     scale: Scale,
     short: usize,
-    /// Values before the first of them.
+    /// Number of values before the first whole season.
     offset: usize,
     levels: Vec<f64>,
 }
@@ -162,10 +163,10 @@ impl Days {
     }
 }
 
-/// What a split of days is.
+/// The statistics of one split.
 struct Step {
     levels: [f64; 2],
-    /// How large it is, in spreads of the days on both sides.
+    /// Level difference divided by the day-to-day spread on both sides.
     spreads: f64,
     chance: f64,
 }
@@ -193,7 +194,7 @@ impl Step {
     }
 }
 
-/// The likeliest split of days, and the chance of its statistic where there is none.
+/// Returns the most likely split and its p-value.
 fn likeliest(days: &[f64]) -> (usize, f64) {
     let (split, statistic) = pettitt(days);
     let n = days.len() as f64;
@@ -201,7 +202,8 @@ fn likeliest(days: &[f64]) -> (usize, f64) {
     (split, if n > 0.0 { chance.min(1.0) } else { 1.0 })
 }
 
-/// The split at which the ranks of both sides differ most, and Pettitt's statistic there.
+/// Returns the split at which the ranks of the two sides differ most, and Pettitt's statistic for
+/// it.
 fn pettitt(days: &[f64]) -> (usize, f64) {
     let ranked = sorted(days.iter().copied());
     let mut best = (0, 0.0);
@@ -209,7 +211,7 @@ fn pettitt(days: &[f64]) -> (usize, f64) {
     for (at, day) in days.iter().enumerate() {
         let below = ranked.partition_point(|other| other.total_cmp(day).is_lt());
         let up_to = ranked.partition_point(|other| other.total_cmp(day).is_le());
-        // How many days this one is above, less how many it is below.
+        // The number of lower days minus the number of higher days.
         sum += (below + up_to) as f64 - days.len() as f64;
         if sum.abs() > best.1 {
             best = (at + 1, sum.abs());

@@ -1,54 +1,57 @@
-//! How far values fall from their forecasts: intervals at any level, and the probability of a
-//! value above any threshold.
+//! The residual distribution of a forecast. It provides intervals at any level and exceedance
+//! probabilities for any threshold.
 //!
-//! Residuals on past origins, each over the size that is usual at its step, are exchangeable
-//! enough to be pooled; their quantiles, times the usual size, are the interval. This is split
-//! conformal prediction with a normalised score (Vovk, Gammerman, Shafer: "Algorithmic learning in
-//! a random world", 2005; Lei et al.: "Distribution-free predictive inference for regression",
-//! JASA 2018). A quarter of each bound comes from signed residuals, a quarter from their sizes:
-//! signed ones alone take a drift of a few weeks for a law, sizes alone give skewed series bad
-//! tails. The other half is that of a normal law of the usual size. A few hundred residuals of
-//! overlapping forecasts are few: at 95 % a bad day or two decide the quantile, and the law keeps
-//! it from being far off either way.
+//! Residuals on past origins, each divided by the typical error at its step, are close enough to
+//! exchangeable to be pooled. Their quantiles, multiplied by the typical error, give the interval.
+//! This is split conformal prediction with a normalised score (Vovk, Gammerman and Shafer,
+//! "Algorithmic learning in a random world", 2005; Lei et al., "Distribution-free predictive
+//! inference for regression", JASA 2018).
 //!
-//! In logarithms a few large residuals ask for bounds that are many times anything seen. Bounds
-//! therefore stay within the range of the past, or of the point where it lies outside, and some
-//! margin.
+//! Signed and absolute residuals each contribute a quarter of a bound. Signed residuals alone
+//! overfit a drift of a few weeks, and absolute ones alone give poor tails for skewed series. The
+//! other half comes from a normal distribution with the typical error. There are only a few hundred
+//! residuals from overlapping forecasts, so one or two bad days decide the 95% quantile, and the
+//! normal term limits that error in both directions.
+//!
+//! On a log scale, a few large residuals can yield bounds many times larger than any observation.
+//! Bounds are therefore clamped to the observed range, extended to include the point forecast, plus
+//! a margin.
 
 use crate::scale::Scale;
 use crate::stats::{NORMAL_SIZE, mean, normal_above, quantile, sorted};
 use crate::validation::Validation;
 use serde::{Deserialize, Serialize};
 
-/// The share of a step's own error in its size; the rest is that of all steps.
+/// Weight of a step's own error in its typical error. The mean over all steps gets the rest.
 const OWN: f64 = 0.5;
 
-/// Steps on each side whose errors are averaged into a step's size.
+/// Number of steps on each side that are averaged into a step's typical error.
 const SMOOTHED: usize = 2;
 
-/// Bounds go beyond the range of the past by this share of it, at most.
+/// Maximum distance of a bound from the observed range, as a fraction of that range.
 const MARGIN: f64 = 0.05;
 
-/// The share of a normal law in a bound; signed residuals and their sizes halve the rest.
+/// Weight of the normal distribution in a bound. Signed and absolute residuals split the rest
+/// equally.
 const NORMAL: f64 = 0.5;
 
 /// The pooled residuals of a forecast.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Spread {
     scale: Scale,
-    /// The least and the largest value of the past.
+    /// Minimum and maximum of the observed values.
     range: (f64, f64),
-    /// Usual size of an error at each step, on the scale.
+    /// Typical error at each step, on the modelling scale.
     sizes: Vec<f64>,
-    /// Residuals over their sizes by origin and step, where a value was observed.
+    /// Normalised residuals by origin and step. `None` where the value was not observed.
     paths: Vec<Vec<Option<f64>>>,
-    /// All of them, ascending.
+    /// All normalised residuals, ascending.
     signed: Vec<f64>,
-    /// Their absolute values, ascending.
+    /// Absolute normalised residuals, ascending.
     absolute: Vec<f64>,
 }
 
-/// Sizes by step, of residuals by origin and step.
+/// Returns the typical error per step, given residuals by origin and step.
 fn sizes(residuals: &[&Vec<Option<f64>>], horizon: usize) -> Vec<f64> {
     let mut sums = vec![(0.0, 0u32); horizon];
     for row in residuals {
@@ -72,7 +75,7 @@ fn sizes(residuals: &[&Vec<Option<f64>>], horizon: usize) -> Vec<f64> {
 }
 
 impl Spread {
-    /// Of forecasts from the origins of a validation, extended to `horizon` steps.
+    /// Builds the distribution from the validation forecasts and extends it to `horizon` steps.
     pub(crate) fn of(validation: &Validation<'_>, forecasts: &[Vec<f64>], horizon: usize) -> Self {
         let (plan, scale) = (&validation.plan, validation.scaled.scale);
         let residual = |(origin, forecast): (&usize, &Vec<f64>)| {
@@ -93,7 +96,7 @@ impl Spread {
         let paths: Vec<Vec<Option<f64>>> = residuals.iter().enumerate().map(path).collect();
         let signed = sorted(paths.iter().flatten().copied().flatten());
         let mut sizes = sizes(&residuals.iter().collect::<Vec<_>>(), plan.horizon);
-        // Beyond what could be validated errors grow as those of a random walk.
+        // Beyond the validated horizon, assume that errors grow like a random walk.
         let last = sizes.last().copied().unwrap_or(0.0);
         let validated = sizes.len().max(1) as f64;
         sizes.extend((sizes.len()..horizon).map(|h| last * ((h + 1) as f64 / validated).sqrt()));
@@ -107,21 +110,21 @@ impl Spread {
         Self { scale, range, sizes, paths, signed, absolute }
     }
 
-    /// Without the residuals: there are no intervals any more, and little to be stored.
+    /// Drops the residuals to save space. Intervals cannot be computed afterwards.
     pub(crate) fn forget(&mut self) {
         (self.sizes, self.signed, self.absolute) = (Vec::new(), Vec::new(), Vec::new());
         self.paths = Vec::new();
     }
 
-    /// The bounds of the interval around `point` at a step that holds a value with probability
-    /// `level`. They always hold the point.
+    /// Returns the bounds around `point` that contain the value at `step` with probability `level`.
+    /// The bounds always include `point`.
     pub fn interval(&self, step: usize, point: f64, level: f64) -> (f64, f64) {
         let tail = (1.0 - level) / 2.0;
         let size = self.size(step);
         let even = quantile(&self.absolute, level);
         let low = (quantile(&self.signed, tail) - even) / 2.0;
         let high = (quantile(&self.signed, 1.0 - tail) + even) / 2.0;
-        // Sizes are means, hence those of the law are told by theirs.
+        // Typical errors are mean absolute values, so normalise the normal quantile the same way.
         let normal = normal_above(tail) / NORMAL_SIZE;
         let low = (1.0 - NORMAL) * low - NORMAL * normal;
         let high = (1.0 - NORMAL) * high + NORMAL * normal;
@@ -129,10 +132,11 @@ impl Spread {
         (at(low).min(point), at(high).max(point))
     }
 
-    /// The probability of a value above `threshold`, and how far above it is expected to be. Each
-    /// residual is as likely as any other, and one more is taken for both sides, so that nothing is
-    /// certain (the predictive distributions of Vovk et al.: "Nonparametric predictive
-    /// distributions based on conformal prediction", Machine Learning 2019).
+    /// Returns the probability of exceeding `threshold` and the expected excess.
+    ///
+    /// All residuals are equally likely. One pseudo-residual is split between both outcomes, so the
+    /// probability is never 0 or 1 (Vovk et al., "Nonparametric predictive distributions based on
+    /// conformal prediction", Machine Learning 2019).
     pub(crate) fn above(&self, step: usize, point: f64, threshold: f64) -> (f64, f64) {
         let size = self.size(step);
         if size <= 0.0 || self.signed.is_empty() {
@@ -145,11 +149,13 @@ impl Spread {
         ((count + 0.5) / (all + 1.0), sum / all)
     }
 
-    /// The probability that any value from step `first` on is above its threshold, of as many steps
-    /// as there are points. Errors of neighbouring steps go together, so each stretch of that many
-    /// residuals in a row on a past origin is as likely as any other. Residuals near the ends of
-    /// their paths are in fewer stretches, hence the likeliest step alone is the least it can be;
-    /// it stands for all where no stretch is as long. Of no steps it is 0.
+    /// Returns the probability that any of `points`, starting at step `first`, exceeds its
+    /// threshold. Returns 0 if `points` is empty.
+    ///
+    /// Errors of adjacent steps are correlated, so each run of consecutive residuals from a past
+    /// origin is one equally likely scenario. Residuals near the ends of a path appear in fewer
+    /// runs, so the largest single-step probability is a lower bound. It is also the result if no
+    /// run is long enough.
     pub(crate) fn any_above(&self, first: usize, points: &[f64], thresholds: &[f64]) -> f64 {
         if points.is_empty() {
             return 0.0;
@@ -170,7 +176,7 @@ impl Spread {
         if all > 0.0 { least.max((passed + 0.5) / (all + 1.0)) } else { least }
     }
 
-    /// The mean of what a value may be, as each residual is as likely as any other.
+    /// Returns the expected value, treating all residuals as equally likely.
     pub(crate) fn expected(&self, step: usize, point: f64) -> f64 {
         if self.signed.is_empty() {
             return point;
@@ -180,9 +186,9 @@ impl Spread {
         values.sum::<f64>() / self.signed.len() as f64
     }
 
-    /// What as many values from step `first` on as there are points may add up to: a sum for each
-    /// stretch of that many residuals in a row on a past origin, ascending; none where no stretch
-    /// is as long.
+    /// Returns the possible totals of `points` starting at step `first`, ascending. Each run of
+    /// consecutive residuals from a past origin yields one total, so the result is empty if no run
+    /// is long enough.
     pub(crate) fn sums(&self, first: usize, points: &[f64]) -> Vec<f64> {
         let stretches = self.paths.iter().flat_map(|path| path.windows(points.len().max(1)));
         let sum = |stretch: &[Option<f64>]| {
@@ -195,7 +201,7 @@ impl Spread {
         sorted(stretches.filter_map(sum))
     }
 
-    /// The value at a residual from `point`, kept within reach of the past.
+    /// Applies `residual` to `point` and clamps the result near the observed range.
     fn value(&self, point: f64, residual: f64) -> f64 {
         let (low, high) = self.range;
         let margin = MARGIN * (high - low);

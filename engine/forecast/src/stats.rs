@@ -1,26 +1,25 @@
-//! Small statistics: means, medians, quantiles, spreads. All of them are total functions: of
-//! nothing they give 0.
+//! Basic statistics. All functions are total and return 0 for empty input.
 
-/// Sorts numbers; NaN, which no caller has, would come last.
+/// Sorts the values. No caller passes NaN, which would sort last.
 pub(crate) fn sorted(values: impl IntoIterator<Item = f64>) -> Vec<f64> {
     let mut values: Vec<f64> = values.into_iter().collect();
     values.sort_unstable_by(f64::total_cmp);
     values
 }
 
-/// Arithmetic mean.
+/// Returns the arithmetic mean.
 pub(crate) fn mean(values: &[f64]) -> f64 {
     if values.is_empty() { 0.0 } else { values.iter().sum::<f64>() / values.len() as f64 }
 }
 
-/// Standard deviation of a whole population.
+/// Returns the population standard deviation.
 pub(crate) fn deviation(values: &[f64]) -> f64 {
     let centre = mean(values);
     let squares: f64 = values.iter().map(|v| (v - centre) * (v - centre)).sum();
     if values.is_empty() { 0.0 } else { (squares / values.len() as f64).sqrt() }
 }
 
-/// The quantile `p` of sorted numbers, linear between neighbours (type 7 of Hyndman and Fan:
+/// Returns quantile `p` of sorted values with linear interpolation (type 7 in Hyndman and Fan,
 /// "Sample quantiles in statistical packages", 1996).
 pub(crate) fn quantile(sorted: &[f64], p: f64) -> f64 {
     let Some(last) = sorted.len().checked_sub(1) else { return 0.0 };
@@ -28,26 +27,25 @@ pub(crate) fn quantile(sorted: &[f64], p: f64) -> f64 {
     let below = place.floor() as usize;
     let above = (below + 1).min(last);
     let share = place - below as f64;
-    // Not `a + share * (b - a)`: that can miss b by a rounding and leave the order of quantiles.
+    // `a + share * (b - a)` can miss `b` by a rounding error, which would break monotonicity.
     if share == 0.0 { sorted[below] } else { sorted[below] * (1.0 - share) + sorted[above] * share }
 }
 
-/// The middle one.
 pub(crate) fn median(values: impl IntoIterator<Item = f64>) -> f64 {
     quantile(&sorted(values), 0.5)
 }
 
-/// Median absolute deviation from `centre`.
+/// Returns the median absolute deviation from `centre`.
 pub(crate) fn absolute_deviation(values: &[f64], centre: f64) -> f64 {
     median(values.iter().map(|v| (v - centre).abs()))
 }
 
-/// A median absolute deviation times this estimates a normal standard deviation.
+/// Converts a median absolute deviation to the standard deviation of a normal distribution.
 pub(crate) const MAD_TO_SD: f64 = 1.4826;
 
-/// How many standard deviations a normal value is above its mean with the probability `tail`, of
-/// 0 to 0.5; 4.5e-4 off at most (Abramowitz and Stegun: "Handbook of mathematical functions",
-/// 1964, 26.2.23). Without end as the tail goes to 0, hence bounded.
+/// Returns the z-score with upper tail probability `tail` (0 to 0.5), with an error of at most
+/// 4.5e-4 (Abramowitz and Stegun, "Handbook of mathematical functions", 1964, 26.2.23). `tail` is
+/// clamped because the result diverges at 0.
 pub(crate) fn normal_above(tail: f64) -> f64 {
     let t = (-2.0 * tail.clamp(1e-12, 0.5).ln()).sqrt();
     let over = 2.515_517 + t * (0.802_853 + t * 0.010_328);
@@ -55,8 +53,8 @@ pub(crate) fn normal_above(tail: f64) -> f64 {
     (t - over / under).max(0.0)
 }
 
-/// The probability that a normal value is more than `sds` standard deviations above its mean, for
-/// those above 0; 7.5e-8 off at most (the same, 26.2.17).
+/// Returns the upper tail probability of a positive z-score, with an error of at most 7.5e-8
+/// (Abramowitz and Stegun, 26.2.17).
 pub(crate) fn normal_tail(sds: f64) -> f64 {
     let t = 1.0 / (1.0 + 0.231_641_9 * sds);
     let terms = [0.319_381_530, -0.356_563_782, 1.781_477_937, -1.821_255_978, 1.330_274_429];
@@ -64,11 +62,11 @@ pub(crate) fn normal_tail(sds: f64) -> f64 {
     sum * (-sds * sds / 2.0).exp() / (2.0 * std::f64::consts::PI).sqrt()
 }
 
-/// The mean size of a normal value is this share of its standard deviation.
+/// Mean absolute value of a standard normal variable.
 pub(crate) const NORMAL_SIZE: f64 = 0.797_884_560_802_865_4;
 
-/// The quantiles `ps` of `(value, weight)` pairs: the smallest value at which that share of the
-/// weight is reached.
+/// Returns the quantiles `ps` of `(value, weight)` pairs. Each is the smallest value at which the
+/// cumulative weight reaches that fraction.
 pub(crate) fn weighted_quantiles(mut pairs: Vec<(f64, f64)>, ps: &[f64]) -> Vec<f64> {
     pairs.sort_unstable_by(|a, b| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
     let total: f64 = pairs.iter().map(|p| p.1).sum();

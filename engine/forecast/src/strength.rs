@@ -1,34 +1,33 @@
-//! How strong trend and seasons are.
+//! Strength of trend and seasonality.
 //!
-//! Wang, Smith and Hyndman: "Characteristic-based clustering for time series data", 2006; Hyndman
-//! and Athanasopoulos: "Forecasting: principles and practice", 4.3: with a series taken apart into
-//! trend T, season S and rest R, the strength of the season is `max(0, 1 − Var(R) / Var(S + R))`,
-//! that of the trend the same of T. Here the trend is a moving average over the long season, and
-//! the season the median of each of its steps.
+//! For a decomposition into trend T, season S and remainder R, the seasonal strength is `max(0, 1 −
+//! Var(R) / Var(S + R))`, and the trend strength is the same with T in place of S (Wang, Smith and
+//! Hyndman, "Characteristic-based clustering for time series data", 2006; Hyndman and
+//! Athanasopoulos, "Forecasting: principles and practice", 4.3). Here the trend is a moving average
+//! over the long season, and the season is the median at each position.
 
 use crate::member::Past;
 use crate::stats::{deviation, median};
 use serde::{Deserialize, Serialize};
 
-/// Below this strength a season is weak: the bound at which R's `nsdiffs` takes seasonal
-/// differences (Hyndman and Khandakar: "Automatic time series forecasting", 2008, and later
-/// versions of its package).
+/// Seasonality below this strength is weak. R's `nsdiffs` uses the same threshold for seasonal
+/// differencing (Hyndman and Khandakar, "Automatic time series forecasting", 2008, and later
+/// versions of their package).
 pub const WEAK: f64 = 0.64;
 
 /// The strengths of a series, each from 0 to 1.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Strength {
-    /// Of the trend.
     pub trend: f64,
-    /// Of the short season: the day.
+    /// Strength of the short (daily) season.
     pub short: f64,
-    /// Of the long season: the week. With few weeks some of it is noise.
+    /// Strength of the long (weekly) season. Partly noise if there are only a few weeks.
     pub long: f64,
 }
 
 impl Strength {
-    /// Of values on the scale on which they are modelled. Shorter than a long season and a step,
-    /// the trend is taken over the short season.
+    /// Measures values on the modelling scale. Unless the series is longer than the long season,
+    /// the trend is averaged over the short season.
     pub(crate) fn of(past: &Past<'_>) -> Self {
         let seasons = past.seasons;
         let over = if past.z.len() > seasons.long { seasons.long } else { seasons.short };
@@ -46,7 +45,7 @@ impl Strength {
     }
 }
 
-/// The strength of a season, and the rest.
+/// Returns the strength of a season and the remainder.
 fn season(flat: &[f64], length: usize, step: impl Fn(usize) -> usize) -> (f64, Vec<f64>) {
     let mut steps = vec![Vec::new(); length];
     for (i, v) in flat.iter().enumerate() {

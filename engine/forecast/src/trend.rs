@@ -1,22 +1,21 @@
-//! Whether a series rises or falls: Kendall's test within seasons, which a daily shape does not
-//! deceive.
+//! Trend detection with the seasonal Kendall test, which is robust to a daily pattern.
 
 use crate::stats::{median, normal_tail};
 use serde::Serialize;
 
-/// Where a series goes.
+/// The result of a trend test.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Trend {
-    /// By how much it changes with each step: the median of all pairs.
+    /// Change per step: the median slope over all pairs.
     pub per_step: f64,
     /// Whether more pairs rise than fall.
     pub rises: bool,
-    /// How likely a series without a trend looks so.
+    /// The two-sided p-value.
     pub chance: f64,
 }
 
 impl Trend {
-    /// That of a series in which each step is compared with those of the same place in its seasons.
+    /// Tests for a trend by comparing values at the same position in different seasons.
     pub fn of(values: &[f64], season: usize) -> Self {
         let season = season.max(1);
         let (mut score, mut variance, mut slopes) = (0.0, 0.0, Vec::new());
@@ -31,14 +30,15 @@ impl Trend {
             }
             variance += spread(same);
         }
-        // One less: the score is a whole number, the normal distribution has no steps.
+        // Continuity correction: the score is an integer, but the normal distribution is
+        // continuous.
         let surplus = (score.abs() - 1.0).max(0.0);
         let chance = if surplus > 0.0 { 2.0 * normal_tail(surplus / variance.sqrt()) } else { 1.0 };
         Self { per_step: median(slopes), rises: score > 0.0, chance }
     }
 }
 
-/// The variance of the score of values without a trend; equal ones say less.
+/// Returns the variance of the score under the null hypothesis, corrected for ties.
 fn spread(mut values: Vec<f64>) -> f64 {
     values.sort_unstable_by(f64::total_cmp);
     let of = |count: usize| {
@@ -54,7 +54,7 @@ mod tests {
     use super::*;
     use threat::entropy::Rng;
 
-    /// Weeks of days with quiet weekends, and what comes on top of them each day.
+    /// Builds eight weeks of daily values with quiet weekends and the given slope per day.
     fn days(rng: &mut Rng, more: f64) -> Vec<f64> {
         let shape = |day: usize| if day % 7 > 4 { 20.0 } else { 100.0 };
         (0..56).map(|day| shape(day) + more * day as f64 + 10.0 * rng.normal()).collect()

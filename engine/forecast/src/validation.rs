@@ -1,7 +1,6 @@
-//! How well each method would have forecast what is known: fitted once, then forecasting from
-//! several origins with updated states (rolling origin with fixed coefficients; Tashman:
-//! "Out-of-sample tests of forecasting accuracy", IJF 2000). Fitting once costs a tenth of fitting
-//! anew at each origin, and is harder on methods that fit noise.
+//! Rolling-origin validation with fixed coefficients (Tashman, "Out-of-sample tests of forecasting
+//! accuracy", IJF 2000). Each method is fitted once and then forecasts from several origins with
+//! updated state. This costs a tenth of refitting at each origin and penalizes overfitting more.
 
 use crate::member::Past;
 use crate::members::{Fit, Kind, range};
@@ -9,26 +8,26 @@ use crate::scale::Scale;
 use crate::series::{Seasons, Series};
 use crate::stats::mean;
 
-/// Origins, where there is room for them: each hour of the week is forecast at least once.
+/// Preferred number of origins. Every hour of the week is then forecast at least once.
 const ORIGINS: usize = 8;
 
-/// Origins that are worth giving up half of the past for, where room is short.
+/// Number of origins for which a short series gives up as much as half of its training data.
 const FEW: usize = 4;
 
-/// Where to fit and from where to forecast.
+/// The training prefix and the forecast origins.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Plan {
-    /// Values that the members are fitted to.
+    /// Number of values that the members are fitted to.
     pub(crate) fitted: usize,
     /// Steps forecast from each origin.
     pub(crate) horizon: usize,
-    /// Values known at each origin, the latest first.
+    /// Number of values known at each origin, latest first.
     pub(crate) origins: Vec<usize>,
 }
 
 impl Plan {
-    /// For `values` values and a wanted horizon. Short series get a shorter one, then fewer and
-    /// closer origins. There are at least two short seasons.
+    /// Plans the validation of `values` values, which must span at least two short seasons. Short
+    /// series get a shorter horizon first, then fewer and closer origins.
     pub(crate) fn of(values: usize, horizon: usize, seasons: Seasons) -> Self {
         let short = seasons.short;
         let ample = 2 * seasons.long + short;
@@ -47,12 +46,13 @@ impl Plan {
         Self { fitted: values - horizon - (count - 1) * step, horizon, origins }
     }
 
-    /// Whether less was validated than was asked for.
+    /// Returns whether the plan has a shorter horizon or fewer origins than requested.
     pub(crate) fn is_short(&self, horizon: usize) -> bool {
         self.horizon < horizon || self.origins.len() < ORIGINS
     }
 
-    /// The origins whose windows of forecasts do not overlap much with that of origin `k`.
+    /// Returns the origins whose forecast windows overlap little with that of origin `k`, or all
+    /// origins if there are none.
     pub(crate) fn others(&self, k: usize) -> impl Iterator<Item = usize> + '_ {
         let count = self.origins.len();
         let far = move |other: &usize| other.abs_diff(k) > 1;
@@ -61,25 +61,25 @@ impl Plan {
     }
 }
 
-/// What was forecast from each origin, and how it did.
+/// The forecasts from each origin and their errors.
 #[derive(Clone, Debug)]
 pub(crate) struct Measured {
-    /// By origin and step, in the units of the series.
+    /// Indexed by origin and step, in the units of the series.
     pub(crate) forecasts: Vec<Vec<f64>>,
-    /// Mean absolute error by origin, of observed values; 0 where none was.
+    /// Mean absolute error per origin over observed values, or 0 if none was observed.
     pub(crate) errors: Vec<f64>,
-    /// The same on the scale, on which no few large values decide.
+    /// The same errors on the modelling scale, where a few large values cannot dominate.
     pub(crate) scaled_errors: Vec<f64>,
 }
 
-/// What one method did.
+/// The validation results of one method.
 #[derive(Clone, Debug)]
 pub(crate) struct Record {
     pub(crate) kind: Kind,
     pub(crate) measured: Measured,
 }
 
-/// A series on the scale on which its errors are even.
+/// A series on its variance-stabilizing scale.
 #[derive(Debug)]
 pub(crate) struct Scaled<'a> {
     pub(crate) series: &'a Series,
@@ -92,13 +92,13 @@ impl<'a> Scaled<'a> {
         Self { series, scale, z: series.on(scale) }
     }
 
-    /// What members see.
+    /// Returns the input for members.
     pub(crate) fn past(&self) -> Past<'_> {
         self.series.past(&self.z)
     }
 
-    /// What a method forecasts after `origin` values, in the units of the series. It stays in the
-    /// range of the values, widened.
+    /// Forecasts from `origin` in the units of the series, clamped to the observed range plus a
+    /// margin.
     pub(crate) fn forecast(&self, fit: &Fit, origin: usize, steps: usize) -> Vec<f64> {
         let (low, high) = range(&self.z);
         let z = fit.forecast(&self.past().until(origin), steps);
@@ -106,7 +106,7 @@ impl<'a> Scaled<'a> {
     }
 }
 
-/// A series with a plan: measures whatever forecasts from the origins.
+/// A series and a validation plan, used to score forecasts from the planned origins.
 #[derive(Debug)]
 pub(crate) struct Validation<'a> {
     pub(crate) scaled: Scaled<'a>,
@@ -123,7 +123,7 @@ impl<'a> Validation<'a> {
         Self { scaled, plan, observed }
     }
 
-    /// Fits a method at the first origin and forecasts from all.
+    /// Fits a method at the earliest origin and forecasts from every origin.
     pub(crate) fn of(&self, kind: Kind) -> Option<Record> {
         let fit = kind.fit(&self.scaled.past().until(self.plan.fitted))?;
         let from = |origin: &usize| self.scaled.forecast(&fit, *origin, self.plan.horizon);
@@ -131,7 +131,7 @@ impl<'a> Validation<'a> {
         Some(Record { kind, measured: self.measured(forecasts) })
     }
 
-    /// Forecasts from the origins with their errors.
+    /// Computes the errors of one forecast per origin.
     pub(crate) fn measured(&self, forecasts: Vec<Vec<f64>>) -> Measured {
         let scale = self.scaled.scale;
         let (mut errors, mut scaled_errors) = (Vec::new(), Vec::new());
@@ -148,7 +148,7 @@ impl<'a> Validation<'a> {
         Measured { forecasts, errors, scaled_errors }
     }
 
-    /// Observed values after an origin, with their steps.
+    /// Returns the observed `(step, value)` pairs after `origin`.
     pub(crate) fn observed(&self, origin: usize) -> impl Iterator<Item = (usize, f64)> + '_ {
         let values = self.scaled.series.values();
         let steps = 0..self.plan.horizon;

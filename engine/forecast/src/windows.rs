@@ -1,4 +1,4 @@
-//! Critical windows: when a forecast may pass what can be borne.
+//! Critical windows: periods in which a forecast may exceed a capacity threshold.
 
 pub mod score;
 
@@ -8,17 +8,17 @@ use crate::stats::{mean, median};
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 
-/// What is too much.
+/// The threshold above which a step is critical.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Threshold {
-    /// More than this value in a step.
+    /// An absolute value per step.
     Value(f64),
-    /// More than this multiple of what is usual at that step of the short season.
+    /// A multiple of the typical value at that position in the short season.
     TimesUsual(f64),
 }
 
 impl Threshold {
-    /// Its value at each of the `steps` steps after a series.
+    /// Returns the threshold for each of the `steps` steps after `series`.
     pub fn by_step(self, series: &Series, steps: usize) -> Vec<f64> {
         match self {
             Self::Value(value) => vec![value; steps],
@@ -27,25 +27,24 @@ impl Threshold {
     }
 }
 
-/// When a window is critical.
+/// The criteria for a critical window.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Rule {
-    /// What is too much.
     pub threshold: Threshold,
-    /// A step is critical when the upper bound of the interval at this level passes the threshold.
+    /// A step is critical if the upper bound of the interval at this level exceeds the threshold.
     pub level: f64,
-    /// Critical steps with at most this many others between them are one window.
+    /// Critical steps separated by at most this many steps are merged into one window.
     pub gap: usize,
 }
 
 impl Default for Rule {
-    /// Three times the usual, by the upper bound of the 80 % interval, over gaps of two steps.
+    /// Returns three times the typical value, the 80% interval and a gap of two steps.
     ///
-    /// On hours of nine honeypots that were held back for choices, no level from 40 to 90 % and no
-    /// least probability from 8 to 50 % had a better F1 of steps for three times the usual (0.19;
-    /// last week 0.09), as so rare a passing is never likely. For lower multiples, which are
-    /// passed more often, levels of 50 to 70 % were better by 0.01 to 0.04, but found fewer
-    /// episodes.
+    /// On hourly data from nine honeypots held out for tuning, no level from 40 to 90% and no
+    /// minimum probability from 8 to 50% gave a better per-step F1 at this multiple (0.19, against
+    /// 0.09 for the last-week baseline), because such a rare exceedance is never likely. For lower
+    /// multiples, which are exceeded more often, levels of 50 to 70% were better by 0.01 to 0.04
+    /// but found fewer episodes.
     fn default() -> Self {
         Self { threshold: Threshold::TimesUsual(3.0), level: 0.8, gap: 2 }
     }
@@ -54,31 +53,32 @@ impl Default for Rule {
 /// A critical window.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Window {
-    /// When its first critical step begins.
+    /// Start of the first critical step.
     pub start: Timestamp,
-    /// When its last critical step ends.
+    /// End of the last critical step.
     pub end: Timestamp,
     /// The first critical step.
     pub first: usize,
     /// The last critical step.
     pub last: usize,
-    /// The step at which passing is likeliest.
+    /// The step with the highest exceedance probability.
     pub peak: usize,
-    /// The probability that any step of the window passes its threshold, by how often errors as
-    /// many steps in a row would have on past origins.
+    /// Probability that any step in the window exceeds its threshold, estimated from runs of
+    /// residuals on past origins.
     pub probability: f64,
     /// The expected sum over the window.
     pub expected: f64,
-    /// The expected sum of what is above the threshold, over the window.
+    /// The expected total excess over the threshold.
     pub excess: f64,
-    /// The upper bound of the sum over the window, at the level of the rule: what to be prepared
-    /// for.
+    /// Upper bound of the window's total at the rule's level. This is the load to plan for.
     pub upper: f64,
 }
 
-/// What is usual at each step after a series: the median of that step of the short season over the
-/// latest four long seasons. Where that is not above 0, as of rare events, it is their mean, of the
-/// step or, where there were none, of all: a multiple of nothing would call anything critical.
+/// Returns the typical value for each step after `series`: the median at that position in the short
+/// season over the last four long seasons.
+///
+/// If the median is not positive, as with rare events, the mean at that position is used, and
+/// failing that the overall mean. A multiple of zero would make every event critical.
 pub fn usual(series: &Series, steps: usize) -> Vec<f64> {
     let seasons = series.grid().seasons();
     let recent = series.since(series.len().saturating_sub(4 * seasons.long));
@@ -102,7 +102,7 @@ pub fn usual(series: &Series, steps: usize) -> Vec<f64> {
     (0..steps).map(|step| usual[(recent.phase() + recent.len() + step) % seasons.short]).collect()
 }
 
-/// Which steps of a forecast of what comes after `series` are critical.
+/// Returns, for each step of the forecast that follows `series`, whether it is critical.
 pub fn steps(forecast: &Forecast, series: &Series, rule: &Rule) -> Vec<bool> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     passing(&forecast.band(rule.level).high, &thresholds)
@@ -112,8 +112,8 @@ fn passing(values: &[f64], thresholds: &[f64]) -> Vec<bool> {
     values.iter().zip(thresholds).map(|(value, threshold)| value > threshold).collect()
 }
 
-/// The first and the last step of each window: marked steps with at most `gap` others between them
-/// are one.
+/// Merges marked steps separated by at most `gap` steps, and returns the first and last step of
+/// each window.
 fn merged(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
     let mut windows: Vec<(usize, usize)> = Vec::new();
     for step in (0..marked.len()).filter(|step| marked[*step]) {
@@ -125,7 +125,7 @@ fn merged(marked: &[bool], gap: usize) -> Vec<(usize, usize)> {
     windows
 }
 
-/// The critical windows of a forecast of what comes after `series`, in order.
+/// Returns the critical windows of the forecast that follows `series`, in time order.
 pub fn critical(forecast: &Forecast, series: &Series, rule: &Rule) -> Vec<Window> {
     let thresholds = rule.threshold.by_step(series, forecast.mean.len());
     let high = forecast.band(rule.level).high;
@@ -142,7 +142,7 @@ fn window(
 ) -> Window {
     let alone: Vec<f64> =
         (first..=last).map(|step| forecast.probability_above(step, thresholds[step])).collect();
-    // Of equal ones the first.
+    // Ties go to the earliest step.
     let later = |peak, step| if alone[step] > alone[peak] { step } else { peak };
     let peak = first + (0..alone.len()).fold(0, later);
     let sum = forecast.sum(first..last + 1, level);

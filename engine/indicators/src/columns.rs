@@ -1,4 +1,4 @@
-//! Tables: which columns hold indicators, and which say something of them.
+//! Delimited tables: detects which columns hold indicators and which hold metadata.
 
 use crate::Says;
 use crate::read::{Reading, joined, why};
@@ -7,20 +7,20 @@ use crate::value::{Kind, Value};
 use csv::{ReaderBuilder, StringRecord};
 use std::borrow::Cow;
 
-/// Rows that are looked at to find the columns.
+/// Number of rows sampled to detect the columns.
 const SAMPLE: usize = 200;
 
-/// What separates cells, the most usual first.
+/// Cell delimiters, most common first.
 const DELIMITERS: [u8; 3] = [b',', b';', b'\t'];
 
-/// Names of a column that has the indicators, whatever others hold.
+/// Column names that identify the indicator column, regardless of the other columns' contents.
 const VALUES: [&str; 6] =
     ["ioc_value", "ioc", "indicator", "value", "observable", "indicator_value"];
 
-/// Parts of names of columns that link to something about the indicator.
+/// Name fragments of columns that hold reference links rather than indicators.
 const ABOUT: [&str; 4] = ["link", "reference", "source", "report"];
 
-/// Parts of names of columns that say what it is.
+/// Name fragments of columns that describe the indicator.
 const SAYS: [&str; 9] = [
     "malware",
     "threat",
@@ -33,10 +33,10 @@ const SAYS: [&str; 9] = [
     "tag",
 ];
 
-/// Cells of a row that tell what an indicator is; a line has no room for more.
+/// Maximum number of description columns. More would not fit on one line.
 const SAID: usize = 3;
 
-/// Where things are in a table.
+/// The detected layout of a table.
 #[derive(Debug, Default, PartialEq)]
 pub(crate) struct Columns {
     delimiter: u8,
@@ -53,17 +53,17 @@ fn rows(text: &str, delimiter: u8) -> impl Iterator<Item = (u64, StringRecord)> 
     let mut builder = ReaderBuilder::new();
     builder.has_headers(false).flexible(true).comment(Some(b'#')).delimiter(delimiter);
     let reader = builder.trim(csv::Trim::All).from_reader(text.as_bytes());
-    // Reading from memory does not fail, and the text is UTF-8.
+    // Reading UTF-8 text from memory cannot fail.
     let rows = reader.into_records().filter_map(Result::ok);
     rows.map(|row| (row.position().map_or(0, csv::Position::line), row))
 }
 
-/// Some put a blank before the quotes of a cell, which then are no quotes.
+/// Removes the space that some feeds put before an opening quote, which would disable CSV quoting.
 fn quoted(text: &str) -> Cow<'_, str> {
     if text.contains("\", \"") { text.replace("\", \"", "\",\"").into() } else { text.into() }
 }
 
-/// The columns of a table, if it is one.
+/// Detects the table layout, or returns `None` if `text` is not a table.
 pub(crate) fn find(text: &str) -> Option<Columns> {
     let quoted = quoted(text);
     let text = &*quoted;
@@ -79,7 +79,7 @@ pub(crate) fn find(text: &str) -> Option<Columns> {
 fn of(text: &str, delimiter: u8, wide: usize, sample: &[StringRecord]) -> Option<Columns> {
     let indicators = |row: &StringRecord| row.iter().any(|cell| Value::parse(cell).is_some());
     let header = sample.first().filter(|row| !indicators(row));
-    // Some have it as the last comment before the rows.
+    // Some feeds put the header in the last comment before the rows.
     let comment = || {
         let comments = text.lines().take_while(|l| l.starts_with('#') || l.trim().is_empty());
         let last = comments.filter(|l| l.starts_with('#')).last()?;
@@ -93,7 +93,7 @@ fn of(text: &str, delimiter: u8, wide: usize, sample: &[StringRecord]) -> Option
     };
     let place = |of: &[&str]| names.iter().position(|name| of.contains(&name.as_str()));
 
-    // Of each column the kind of its cells, if half of them are of one.
+    // A column has a kind if at least half of its non-empty cells parse as indicators.
     let kind = |column: usize| {
         let cells = sample.iter().skip(usize::from(header.is_some()));
         let cells = cells.filter_map(|row| row.get(column)).filter(|cell| !cell.is_empty());
@@ -128,7 +128,6 @@ fn of(text: &str, delimiter: u8, wide: usize, sample: &[StringRecord]) -> Option
 }
 
 impl Columns {
-    /// Reads the whole table.
     pub fn read(&self, text: &str, reading: &mut Reading<'_>) {
         let quoted = quoted(text);
         let text = &*quoted;

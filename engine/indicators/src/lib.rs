@@ -1,7 +1,9 @@
-//! Indicators: addresses, domains, URLs and files that others saw in attacks.
+//! Indicators of compromise (IOCs): IP addresses, domains, URLs and file hashes from threat
+//! intelligence feeds.
 //!
-//! [`read`] understands a file of them, whatever its format; a [`Set`] holds all lists that are in
-//! use and finds what they name in events ([`Set::hits`]). No file is opened here.
+//! Start with [`read`], which detects the format of a feed and parses it. An [`IndicatorSet`] holds
+//! all active lists and matches them against events ([`IndicatorSet::hits`]). The crate performs no
+//! I/O; callers fetch and store the feeds.
 
 mod columns;
 mod misp;
@@ -20,36 +22,37 @@ pub use value::{Kind, Refusal, Value};
 use serde::{Deserialize, Serialize};
 use threat::{Text, Timestamp};
 
-/// Bytes that are kept of what a list says of an indicator: a line in a report.
+/// Maximum length of an indicator's description: one line in a report.
 const SAYS_BYTES: usize = 160;
 
-/// What a list says of an indicator.
+/// The metadata that a list provides for an indicator.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Says {
-    /// Whose it is, what it does: as the list has it, cut at a limit.
+    /// The list's description, such as the attributed actor or behaviour. Truncated to a fixed
+    /// length.
     #[serde(skip_serializing_if = "Text::is_empty")]
     pub text: Text,
-    /// How sure the list is, from 0 to 100.
+    /// Confidence from 0 to 100.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub confidence: Option<u8>,
     /// Events before this time do not match.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub from: Option<Timestamp>,
-    /// Events from this time on do not match.
+    /// Events at or after this time do not match.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub until: Option<Timestamp>,
-    /// It counts only beside others in the same event.
+    /// If set, the indicator matches only if the rest of its group matches the same event.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub together: Option<Together>,
 }
 
-/// Indicators that a list joins by "and".
+/// A group of indicators joined by AND.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Together {
-    /// Which belong together: a number within the list.
+    /// Group ID, unique within the list.
     pub group: u32,
-    /// How many there are.
+    /// Number of indicators in the group.
     pub of: u8,
 }
 
@@ -68,10 +71,9 @@ impl Says {
 /// One indicator of a list.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Indicator {
-    /// What is bad.
+    /// The observable to match.
     #[serde(rename = "indicator")]
     pub value: Value,
-    /// What the list says of it.
     #[serde(default, skip_serializing_if = "Says::is_silent")]
     pub says: Says,
 }

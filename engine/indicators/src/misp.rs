@@ -1,11 +1,11 @@
-//! Attributes of MISP: of events as files or feeds have them, and of what its API answers.
+//! Parses MISP attributes from event files, feeds and API responses.
 
 use crate::read::{Reading, joined, why};
 use crate::{Says, stix};
 use serde::Deserialize;
 use serde_json::Value as Json;
 
-/// Types whose value is one indicator, or begins with one.
+/// Attribute types whose value, or its first `|`-separated part, is an indicator.
 const FIRST: [&str; 13] = [
     "ip-src",
     "ip-dst",
@@ -22,11 +22,11 @@ const FIRST: [&str; 13] = [
     "domain|ip",
 ];
 
-/// Types whose value ends with one.
+/// Attribute types whose last `|`-separated part is an indicator.
 const LAST: [&str; 5] =
     ["filename|md5", "filename|sha1", "filename|sha256", "malware-sample", "domain|ip"];
 
-/// A document, or part of one.
+/// A MISP document or a nested part of one.
 #[derive(Deserialize)]
 pub(crate) struct Part {
     #[serde(rename = "Event")]
@@ -36,7 +36,8 @@ pub(crate) struct Part {
     attributes: Option<Vec<Attribute>>,
     #[serde(rename = "Object", default)]
     inner: Vec<Part>,
-    /// Of a bundle of STIX, which is no part of MISP: a document is read once, whichever it is.
+    /// The objects of a STIX bundle. This field is not part of MISP, but lets one pass parse either
+    /// format.
     pub objects: Option<Vec<stix::Object>>,
     #[serde(default)]
     info: String,
@@ -62,7 +63,7 @@ struct Attribute {
     comment: String,
 }
 
-/// Flags are truth values, or numbers as numbers or texts.
+/// Returns whether `flag` equals `value`. MISP encodes flags as booleans, numbers or strings.
 fn is(flag: &Json, value: bool) -> bool {
     match flag {
         Json::Bool(is) => *is == value,
@@ -73,12 +74,13 @@ fn is(flag: &Json, value: bool) -> bool {
 }
 
 impl Part {
-    /// Whether there is anything of MISP in it.
+    /// Returns whether the document has any MISP content.
     pub fn is_some(&self) -> bool {
         self.event.is_some() || self.response.is_some() || self.attributes.is_some()
     }
 
-    /// Reads it, with what is said of all that it is in.
+    /// Collects the attributes recursively. `info` is the description inherited from the enclosing
+    /// event.
     pub fn read(&self, info: &str, reading: &mut Reading<'_>) {
         let info = if self.info.is_empty() { info } else { &self.info };
         for attribute in self.attributes.iter().flatten() {

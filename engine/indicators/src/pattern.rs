@@ -1,31 +1,33 @@
-//! Patterns of STIX: comparisons of addresses, domains, URLs and files, joined by AND and OR.
+//! Parses STIX patterns: comparisons of addresses, domains, URLs and file hashes, joined by AND and
+//! OR.
 //!
-//! A pattern becomes its ways to match, each a list of values that one event has to hold. What
-//! needs an order, a time or another property is left out with its reason; other ways stay.
+//! A pattern is converted to disjunctive normal form. Each alternative is a list of values that a
+//! single event must contain. Alternatives that depend on ordering, timing or other properties are
+//! skipped with a reason, and the rest remain usable.
 
 use crate::value::Value;
 
-/// Ways that one pattern may have: lists in patterns have some hundred comparisons.
+/// Maximum number of alternatives per pattern. Real patterns have up to a few hundred comparisons.
 const WAYS: usize = 4_096;
 
-/// Comparisons that one event has to meet: it has no room for more.
+/// Maximum number of comparisons in one alternative. A single event cannot hold more values.
 const TERMS: usize = 64;
 
-/// Parentheses within each other.
+/// Maximum nesting depth of parentheses.
 const DEPTH: usize = 32;
 
-/// What a comparison asks for.
+/// The requirement expressed by one comparison.
 #[derive(Clone, Debug, PartialEq)]
 enum Term {
-    /// This value.
+    /// The event must contain this value.
     Value(Value),
-    /// Something that follows from the others.
+    /// A property implied by the other terms.
     Given,
-    /// Something of the file, whose hash is enough.
+    /// A file property that is redundant given the file's hash.
     OfFile,
 }
 
-/// A way to match: what it needs, or why it cannot be looked for.
+/// One alternative: its terms, or the reason that it is unsupported.
 type Way = Result<Vec<Term>, String>;
 
 #[derive(Clone, Debug, PartialEq)]
@@ -35,10 +37,10 @@ enum Token<'p> {
     Text(String),
 }
 
-/// The ways in which a pattern matches.
+/// Parses a pattern into its alternatives.
 ///
 /// # Errors
-/// With the reason when the pattern as a whole cannot be used.
+/// Returns the reason if the whole pattern is unusable.
 pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<Value>, String>>, String> {
     let tokens = tokens(pattern)?;
     let mut parser = Parser { tokens: &tokens, at: 0 };
@@ -49,7 +51,7 @@ pub(crate) fn parse(pattern: &str) -> Result<Vec<Result<Vec<Value>, String>>, St
     Ok(ways.into_iter().map(|way| way.and_then(values)).collect())
 }
 
-/// The values of a way, if nothing else is needed.
+/// Returns the values of an alternative, or an error if they are not sufficient to match it.
 fn values(terms: Vec<Term>) -> Result<Vec<Value>, String> {
     let of_file = terms.contains(&Term::OfFile);
     let mut values: Vec<Value> = Vec::new();
@@ -88,7 +90,7 @@ fn tokens(pattern: &str) -> Result<Vec<Token<'_>>, String> {
     Ok(tokens)
 }
 
-/// Where a word ends; parts of paths may be quoted (`file:hashes.'SHA-256'`).
+/// Returns the length of the leading word. Path segments may be quoted (`file:hashes.'SHA-256'`).
 fn word(text: &str, is_mark: impl Fn(char) -> bool) -> usize {
     let mut inside = false;
     for (at, c) in text.char_indices() {
@@ -101,7 +103,7 @@ fn word(text: &str, is_mark: impl Fn(char) -> bool) -> usize {
     text.len()
 }
 
-/// A text up to its closing quote, and what follows.
+/// Splits at the closing quote and returns the unescaped string and the remaining input.
 fn quoted(text: &str) -> Option<(String, &str)> {
     let (mut value, mut escaped) = (String::new(), false);
     for (at, c) in text.char_indices() {
@@ -151,7 +153,8 @@ impl Parser<'_, '_> {
         Ok((*word).to_owned())
     }
 
-    /// `[..] OR [..]`; what joins observations in another way needs several events.
+    /// Parses `[..] OR [..]`. Other observation operators are unsupported because they span several
+    /// events.
     fn observations(&mut self, depth: usize) -> Result<Vec<Way>, String> {
         let mut ways = Vec::new();
         loop {
@@ -225,7 +228,7 @@ impl Parser<'_, '_> {
             .collect())
     }
 
-    /// A value, or several in parentheses.
+    /// Parses a single value or a parenthesized list.
     fn values(&mut self) -> Result<Vec<String>, String> {
         let several = self.takes(&Token::Mark('('));
         let mut values = Vec::new();
@@ -276,7 +279,7 @@ fn term(path: &str, operator: &str, value: &str) -> Result<Term, String> {
 mod tests {
     use super::*;
 
-    /// The ways of a pattern as texts, `-` for one that cannot be used.
+    /// Formats the alternatives of a pattern, with `-` for an unsupported one.
     fn ways(pattern: &str) -> Vec<String> {
         let show = |way: Result<Vec<Value>, String>| {
             let values = way.map(|all| all.iter().map(Value::to_string).collect::<Vec<_>>());
@@ -315,7 +318,7 @@ mod tests {
               network-traffic:dst_ref.value = '203.0.113.1']",
                 vec!["203.0.113.1"],
             ),
-            // What cannot be looked for costs the ways that need it.
+            // An unsupported comparison invalidates only the alternatives that contain it.
             ("[ipv4-addr:value = '203.0.113.1' OR mutex:name = 'x']", vec!["203.0.113.1", "-"]),
             ("[ipv4-addr:value = '203.0.113.1' AND network-traffic:dst_port = 443]", vec!["-"]),
             ("[ipv4-addr:value != '203.0.113.1']", vec!["-"]),

@@ -1,4 +1,4 @@
-//! Files of indicators: what they hold, and an account of what was left out and why.
+//! Feed parsing: detects the format, extracts the indicators and reports skipped entries by reason.
 
 use crate::value::{Kind, Value};
 use crate::{Indicator, Says, columns, misp, stix};
@@ -7,58 +7,57 @@ use std::collections::BTreeMap;
 use std::fmt::Display;
 use threat::Text;
 
-/// Bytes of a line that are shown of what could not be read.
+/// Maximum length of the excerpt shown for a skipped entry.
 const EXCERPT_BYTES: usize = 80;
 
-/// What begins a comment in plain lists.
+/// Comment prefixes in plain lists.
 const COMMENTS: [&str; 4] = ["#", ";", "//", "!"];
 
-/// Why a file gives no indicators at all.
+/// An error that makes a whole feed unusable.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It begins as JSON and is none.
+    /// The feed starts like JSON but is malformed.
     #[error("not JSON: {0}")]
     Json(#[from] serde_json::Error),
-    /// JSON of another kind.
+    /// The feed is JSON, but neither STIX nor MISP.
     #[error("JSON, but neither a STIX bundle (`objects`) nor a MISP event (`Event`, `Attribute`)")]
     Other,
-    /// Nothing of it can be read.
+    /// No line contains an indicator.
     #[error("no indicator in {lines} lines; the first one is: {first}")]
     None {
-        /// Lines that are no comments.
+        /// Number of non-comment lines.
         lines: u64,
-        /// How the first begins.
+        /// Excerpt of the first such line.
         first: String,
     },
 }
 
-/// Indicators that were left out for one reason.
+/// The entries skipped for one reason.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeftOut {
-    /// How many.
     pub count: u64,
-    /// The first of them, with its place.
+    /// Location and excerpt of the first entry.
     pub first: String,
 }
 
-/// What became of a file.
+/// The outcome of parsing a feed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Account {
-    /// The format that was found.
+    /// The detected format.
     pub format: String,
-    /// Indicators that were taken, by kind.
+    /// Accepted indicators by kind.
     pub kept: BTreeMap<Kind, u64>,
-    /// Others by the reason.
+    /// Skipped entries by reason.
     pub left_out: BTreeMap<String, LeftOut>,
 }
 
 impl Account {
-    /// How many indicators were taken.
+    /// Returns the number of accepted indicators.
     pub fn total(&self) -> u64 {
         self.kept.values().sum()
     }
 
-    /// Adds what became of another file of the same list.
+    /// Merges the report of another file of the same list.
     pub fn add(&mut self, other: Self) {
         if !self.format.contains(&other.format) {
             let both = if self.format.is_empty() { "" } else { ", " };
@@ -75,7 +74,7 @@ impl Account {
     }
 }
 
-/// Why something is left out.
+/// Reasons for skipping an entry.
 pub(crate) mod why {
     pub const UNREADABLE: &str = "not an address, domain, URL or hash";
     pub const NOT_FOR_DETECTION: &str = "marked as not for detection";
@@ -84,14 +83,14 @@ pub(crate) mod why {
     pub const PATTERN: &str = "patterns that need more than these comparisons";
 }
 
-/// Takes what is read of a file, and counts.
+/// Passes parsed indicators to a callback and records the statistics.
 pub(crate) struct Reading<'t> {
     account: Account,
     take: &'t mut dyn FnMut(Indicator),
 }
 
 impl Reading<'_> {
-    /// Takes a value, unless it would be found everywhere.
+    /// Accepts a value unless [`IndicatorValue::rejection`] rules it out.
     pub fn take(&mut self, place: impl Display, value: Value, says: Says) {
         if let Some(refusal) = value.refusal() {
             return self.leave(refusal.words(), place, &value.to_string());
@@ -100,7 +99,7 @@ impl Reading<'_> {
         (self.take)(Indicator { value, says });
     }
 
-    /// Takes the indicator that a text is.
+    /// Parses `text` as an indicator and accepts it, or records it as unreadable.
     pub fn text(&mut self, place: impl Display, text: &str, says: Says) {
         match Value::parse(text) {
             Some(value) => self.take(place, value, says),
@@ -108,7 +107,7 @@ impl Reading<'_> {
         }
     }
 
-    /// Leaves something out.
+    /// Records a skipped entry.
     pub fn leave(&mut self, why: &str, place: impl Display, text: &str) {
         if let Some(known) = self.account.left_out.get_mut(why) {
             known.count += 1;
@@ -124,10 +123,10 @@ fn excerpt(text: &str) -> String {
     format!("{}{}", &text[..end], if end < text.len() { "…" } else { "" })
 }
 
-/// Gives the indicators of a file to `take`, whatever its format.
+/// Parses a feed in any supported format and calls `emit` for each indicator.
 ///
 /// # Errors
-/// Any [`Error`]: the file as a whole is none.
+/// Returns an [`Error`] if the feed as a whole is unusable.
 pub fn read(bytes: &[u8], take: &mut dyn FnMut(Indicator)) -> Result<Account, Error> {
     let mut reading = Reading { account: Account::default(), take };
     let text = String::from_utf8_lossy(bytes);
@@ -171,7 +170,8 @@ fn json(text: &str, reading: &mut Reading<'_>) -> Result<(), Error> {
     Ok(())
 }
 
-/// One a line. What stands behind it is a comment, or in files of hosts the name.
+/// Parses one indicator per line. The rest of the line is a description or, in a hosts file, the
+/// blocked name.
 fn lines(text: &str, reading: &mut Reading<'_>) {
     for (number, line) in text.lines().enumerate() {
         let line = line.trim();
@@ -180,7 +180,7 @@ fn lines(text: &str, reading: &mut Reading<'_>) {
         }
         let (first, rest) = line.split_once(char::is_whitespace).unwrap_or((line, ""));
         let (number, rest) = (number + 1, rest.trim());
-        // `0.0.0.0 bad.example`: how hosts are kept from reaching it.
+        // Hosts file syntax for blocking a name: `0.0.0.0 bad.example`.
         let name = rest.split_whitespace().next().filter(|_| SINKS.contains(&first));
         let says = match name {
             Some(_) => Says::default(),
@@ -190,10 +190,10 @@ fn lines(text: &str, reading: &mut Reading<'_>) {
     }
 }
 
-/// Where files of hosts send what is not to be reached.
+/// The sinkhole addresses used in hosts files.
 const SINKS: [&str; 4] = ["0.0.0.0", "127.0.0.1", "::", "::1"];
 
-/// Several texts as one, without those that are empty.
+/// Joins the non-empty parts with `: `.
 pub(crate) fn joined<'a>(parts: impl IntoIterator<Item = &'a str>) -> Text {
     let parts: Vec<&str> = parts.into_iter().filter(|part| !part.trim().is_empty()).collect();
     parts.join(": ").into()

@@ -1,8 +1,8 @@
-//! All lists that are in use, as one table that events are looked up in.
+//! A single lookup table for all active indicator lists.
 //!
-//! A value becomes a number of 64 bits, and the table has these numbers alone: twelve bytes an
-//! indicator, and two of a filter that answers for nearly all values that are in no list. Of some
-//! 10^13 values that are looked up among a million indicators one has the number of another.
+//! The table stores only a 64-bit hash of each value. An indicator takes twelve bytes, plus two for
+//! a Bloom filter that rejects almost all unlisted values. With a million indicators, about one
+//! lookup in 10^13 is a hash collision.
 
 use crate::value::Value;
 use crate::{Indicator, Says};
@@ -13,16 +13,17 @@ use threat::entity::hash_bytes;
 use threat::entropy::mix64;
 use threat::{Text, Timestamp};
 
-/// What numbers of each kind begin with.
+/// Domain separation seeds for each kind of value.
 const DOMAIN: u64 = 0x646f_6d61;
 const URL: u64 = 0x75_726c;
 const FILE: u64 = 0x66_696c;
 
-/// The longest hash of a file, in hexadecimal digits.
+/// Length of the longest supported file hash, in hex digits.
 const HASH_DIGITS: usize = 64;
 
 pub(crate) fn of_net(address: IpAddr, length: u8) -> u64 {
-    // Addresses of both families are told apart by the length, counted from the end of the space.
+    // The prefix length is mixed in differently for each address family, which keeps their keys
+    // distinct.
     match address {
         IpAddr::V4(a) => {
             let kept = u32::MAX.checked_shl(32 - u32::from(length)).unwrap_or(0);
@@ -36,7 +37,7 @@ pub(crate) fn of_net(address: IpAddr, length: u8) -> u64 {
     }
 }
 
-/// Goes through a domain and all that it is under, from its end: the number and where it begins.
+/// Calls `each` with the key and start offset of every suffix of a domain, shortest first.
 pub(crate) fn of_domains(name: &[u8], mut each: impl FnMut(u64, usize)) {
     let mut hash = 0xcbf2_9ce4_8422_2325u64;
     for (at, byte) in name.iter().enumerate().rev() {
@@ -54,7 +55,7 @@ pub(crate) fn of_url(host: &str, path: &str) -> u64 {
     mix64(whole ^ hash_bytes(path.as_bytes()) ^ URL)
 }
 
-/// The number of a hash of a file, if it is as long as one.
+/// Returns the key of a file hash, or `None` if its length is not that of MD5, SHA-1 or SHA-256.
 pub(crate) fn of_file(hash: &str) -> Option<u64> {
     if !matches!(hash.len(), 32 | 40 | HASH_DIGITS) {
         return None;
@@ -79,7 +80,7 @@ fn number(value: &Value) -> u64 {
     }
 }
 
-/// Puts lists together.
+/// Builds an [`IndicatorSet`] from one or more lists.
 #[derive(Default)]
 pub struct Builder {
     lists: Vec<Text>,
@@ -90,12 +91,11 @@ pub struct Builder {
 }
 
 impl Builder {
-    /// Begins a list: what is added from now on is of it.
+    /// Starts a new list. Indicators added afterwards belong to it.
     pub fn list(&mut self, name: &str) {
         self.lists.push(name.into());
     }
 
-    /// Adds an indicator.
     pub fn add(&mut self, Indicator { value, says }: Indicator) {
         if let Value::Net(net) = &value {
             let lengths = if net.addr().is_ipv4() { &mut self.v4 } else { &mut self.v6 };
@@ -109,7 +109,6 @@ impl Builder {
         self.held.push((number(&value), said));
     }
 
-    /// The set of all of them.
     pub fn build(mut self) -> Set {
         self.held.sort_unstable();
         self.held.dedup();
@@ -132,30 +131,29 @@ impl Builder {
     }
 }
 
-/// All indicators that are in use; the same for all shards.
+/// All active indicators, shared by all shards.
 #[derive(Debug, Default)]
 pub struct Set {
-    /// Three bits for each number, in one word: about one in 150 others has them set, too.
+    /// Blocked Bloom filter with three bits per key in one word. The false positive rate is about 1
+    /// in 150.
     filter: Vec<u64>,
-    /// Sorted.
+    /// Sorted ascending.
     numbers: Vec<u64>,
-    /// What is said of each, by its place in `says`.
+    /// For each key, an index into `metadata`.
     said: Vec<u32>,
-    /// By the place of its list.
+    /// Distinct metadata, each with an index into `lists`.
     says: Vec<(u32, Says)>,
     lists: Vec<Text>,
-    /// Lengths of the networks that there are: an address is looked up once for each.
+    /// The prefix lengths in use. An address is looked up once per length.
     v4: Vec<u8>,
     v6: Vec<u8>,
 }
 
 impl Set {
-    /// How many indicators there are.
     pub const fn len(&self) -> usize {
         self.numbers.len()
     }
 
-    /// Whether there are none.
     pub const fn is_empty(&self) -> bool {
         self.numbers.is_empty()
     }
@@ -165,7 +163,7 @@ impl Set {
         (word, 1 << (number & 63) | 1 << (number >> 6 & 63) | 1 << (number >> 12 & 63))
     }
 
-    /// What lists say of a value at a time: the list and its words.
+    /// Returns the list name and metadata of every entry for `key` that is valid at time `at`.
     pub(crate) fn said(&self, number: u64, at: Timestamp) -> impl Iterator<Item = (&Text, &Says)> {
         let (word, bits) = self.place(number);
         let there = self.filter[word] & bits == bits;
@@ -179,7 +177,7 @@ impl Set {
             .map(move |(list, says)| (&self.lists[*list as usize], says))
     }
 
-    /// The networks that an address is in and that may be listed, with their numbers.
+    /// Returns the key and network of `address` for each prefix length in use.
     pub(crate) fn nets(&self, address: IpAddr) -> impl Iterator<Item = (u64, IpNet)> {
         let lengths = if address.is_ipv4() { &self.v4 } else { &self.v6 };
         lengths.iter().filter_map(move |length| {

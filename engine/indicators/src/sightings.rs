@@ -1,7 +1,8 @@
-//! Where events hold what lists name, and how bad that is.
+//! Matches indicators against events and assigns a severity to each sighting.
 //!
-//! An inside host that got an answer from a bad address is what lists are for. Bad addresses that
-//! knock from outside are ordinary noise: they are evidence beside other findings and make none.
+//! The important case is an internal host that receives a response from a listed address. Inbound
+//! probes from listed addresses are background noise, so they support other findings but never
+//! raise one.
 
 use crate::set::{Set, of_domains, of_file, of_url};
 use crate::value::{parts, without_port};
@@ -11,22 +12,22 @@ use std::net::IpAddr;
 use threat::event::{AuthActivity, Outcome, Value};
 use threat::{Body, Event, Host, RuleHit, Severity, Text};
 
-/// What the id of a hit begins with; the name of its list follows.
+/// Prefix of a hit's rule ID. The list name follows it.
 pub const ID: &str = "indicators/";
 
-/// The most hits of one event. A record with more indicators is usually a list itself.
+/// Maximum number of hits per event. A record with more indicators is usually a list itself.
 const MAX_HITS: usize = 8;
 
-/// Bytes of an indicator in the title of a finding.
+/// Maximum length of an indicator in a finding's title.
 const SHOWN_BYTES: usize = 80;
 
-/// A list that is less sure than this ("low" in STIX) is believed a level less.
+/// Indicators below this confidence ("low" in STIX) are reported one severity level lower.
 const SURE: u8 = 30;
 
-/// Levels of values inside of values that are looked into.
+/// Maximum nesting depth searched in structured fields.
 const DEPTH: usize = 4;
 
-/// Fields with the name of a host, in any case, and what they tell of it.
+/// Fields that hold a host name (matched case-insensitively), and the kind of sighting for each.
 const NAMES: [(&str, Place); 8] = [
     ("queryname", Place::Lookup),
     ("rrname", Place::Lookup),
@@ -38,7 +39,7 @@ const NAMES: [(&str, Place); 8] = [
     ("remote_host", Place::Tried),
 ];
 
-/// Fields with text that may name addresses and URLs: what was run, or said.
+/// Free-text fields, such as command lines and messages, that may contain addresses and URLs.
 const TEXTS: [(&str, Place); 11] = [
     ("queryresults", Place::Answer),
     ("commandline", Place::Named),
@@ -53,28 +54,28 @@ const TEXTS: [(&str, Place); 11] = [
     ("destination", Place::Named),
 ];
 
-/// How an event is about an indicator, the gravest first.
+/// The role of an indicator in an event, most severe first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Place {
-    /// A file that was run or loaded.
+    /// A file was executed or loaded.
     Run,
-    /// A host that answered.
+    /// A host responded to a connection.
     Reached,
-    /// A URL that was asked for.
+    /// A URL was requested.
     Asked,
-    /// A file that was seen on its way, or written.
+    /// A file was seen in transit or written.
     File,
-    /// An account that logged on from there.
+    /// An account logged on from the address.
     Logon,
-    /// A host that did not answer, as far as is told.
+    /// A connection was attempted, with no recorded response.
     Tried,
-    /// A name that was looked up.
+    /// A name was looked up.
     Lookup,
-    /// An address or name that a lookup gave.
+    /// A DNS response contained the address or name.
     Answer,
-    /// A command or message with it.
+    /// A command or message mentioned the indicator.
     Named,
-    /// Whoever came from there.
+    /// The address initiated an inbound connection.
     Knock,
 }
 
@@ -205,7 +206,7 @@ impl Look<'_> {
 
     fn address(&mut self, place: Place, address: IpAddr) {
         let host = Host::Ip(address);
-        // No list has an internal address. What records repeat of their ends was looked at there.
+        // Lists contain no internal addresses, and the event's endpoints have already been checked.
         let ends = || self.event.src.iter().chain(&self.event.dst).any(|end| end.host == host);
         if host.is_internal() || (place == Place::Named && ends()) {
             return;
@@ -236,7 +237,7 @@ impl Look<'_> {
         }
     }
 
-    /// A URL without its scheme, with and without its query.
+    /// Looks up a URL without its scheme, first with and then without its query.
     fn url(&mut self, place: Place, host: &str, path: &str) {
         let shown = |path: &str| format!("http://{}{path}", host.to_ascii_lowercase());
         if !self.add(place, of_url(host, path), || shown(path))
@@ -280,7 +281,7 @@ impl Look<'_> {
             Body::Http(http) => {
                 let place = if answered(event) { Place::Reached } else { Place::Tried };
                 let uri = http.uri.as_deref().unwrap_or("/");
-                // What is sent to a proxy has all of the URL.
+                // Proxy requests contain the absolute URL.
                 let (within, path) = match uri.split_once("://") {
                     Some((_, rest)) if !uri.starts_with('/') => {
                         let (host, path) = parts(rest);
@@ -332,7 +333,7 @@ impl Look<'_> {
             all.iter().find(|(known, _)| known.eq_ignore_ascii_case(name)).map(|(_, place)| *place)
         };
         if name.eq_ignore_ascii_case("hashes") {
-            // Sysmon: `SHA1=..,MD5=..,SHA256=..,IMPHASH=..`; the last is no hash of the file.
+            // Sysmon format: `SHA1=..,MD5=..,SHA256=..,IMPHASH=..`. IMPHASH is not a file hash.
             let hashes = text.split(',').filter_map(|part| part.split_once('='));
             let hashes = hashes.filter(|(kind, _)| !kind.eq_ignore_ascii_case("imphash"));
             let file = file();
@@ -349,7 +350,7 @@ impl Look<'_> {
         }
     }
 
-    /// URLs and addresses in a text.
+    /// Scans free text for URLs and addresses.
     fn words(&mut self, place: Place, text: &str) {
         let outside = |c: char| !(c.is_ascii_alphanumeric() || "-._~:/?#[]@!$&+=%".contains(c));
         for word in text.split(outside).filter(|word| word.len() >= 7) {
@@ -364,7 +365,7 @@ impl Look<'_> {
     }
 }
 
-/// The address that a text is. Most words are none, which their beginning tells.
+/// Parses `text` as an IP address, with a fast path that rejects most other words.
 fn address(text: &str) -> Option<IpAddr> {
     let may_be = text.starts_with(|c: char| c.is_ascii_digit()) || text.contains(':');
     match may_be.then(|| Host::parse(text))? {
@@ -373,7 +374,7 @@ fn address(text: &str) -> Option<IpAddr> {
     }
 }
 
-/// Whether the name of a field is that of an address: a version looks like one.
+/// Returns whether the field name suggests an address. Version numbers can look like addresses too.
 fn is_address(name: &str) -> bool {
     ["ip", "address", "addr"].iter().any(|end| {
         let tail = name.len().checked_sub(end.len()).and_then(|at| name.get(at..));
@@ -381,7 +382,8 @@ fn is_address(name: &str) -> bool {
     })
 }
 
-/// Whether somebody was there: of what tells nothing of it, connections that a host notes itself.
+/// Returns whether the destination responded. Events that do not record this, such as connections
+/// logged by the host itself, count as answered.
 fn answered(event: &Event) -> bool {
     match &event.body {
         Body::Flow(flow) => {
@@ -396,7 +398,7 @@ fn answered(event: &Event) -> bool {
     }
 }
 
-/// Whether a record of Windows tells that a file was run or loaded.
+/// Returns whether a Windows event records that a file was executed or loaded.
 fn runs(event: &Event) -> bool {
     matches!(event.extra("EventID"), Some(Value::Int(1 | 6 | 7 | 4688)))
 }

@@ -1,4 +1,4 @@
-//! Indicators of STIX 2.1 bundles.
+//! Parses indicators from STIX 2.1 bundles.
 
 use crate::read::{Reading, joined, why};
 use crate::value::Value;
@@ -6,7 +6,7 @@ use crate::{Says, Together, pattern, time};
 use serde::Deserialize;
 use threat::entity::hash_bytes;
 
-/// An object of a bundle. All but indicators have none of these fields, or others of that name.
+/// A bundle object. Other object types lack these fields or use the names for other purposes.
 #[derive(Deserialize)]
 pub(crate) struct Object {
     #[serde(rename = "type", default)]
@@ -47,7 +47,7 @@ pub(crate) fn read(objects: &[Object], reading: &mut Reading<'_>) {
             Err(why) => reading.leave(why::PATTERN, &object.id, &why),
             Ok(ways) => {
                 for (number, way) in ways.into_iter().enumerate() {
-                    // The same in no other pattern of any file.
+                    // The group ID must differ from that of every other pattern in any file.
                     let group = hash_bytes(format!("{}/{number}", object.id).as_bytes()) as u32;
                     take(&object.id, way, &says, group, reading);
                 }
@@ -56,20 +56,20 @@ pub(crate) fn read(objects: &[Object], reading: &mut Reading<'_>) {
     }
 }
 
-/// Takes what has to be seen together.
+/// Accepts one alternative, whose values must all occur in the same event.
 fn take(id: &str, way: Result<Vec<Value>, String>, says: &Says, group: u32, to: &mut Reading<'_>) {
     let values = match way {
         Ok(values) => values,
         Err(why) => return to.leave(why::PATTERN, id, &why),
     };
-    // Each hash of a file names it by itself.
+    // Any one hash identifies a file.
     let files = values.iter().all(|value| matches!(value, Value::File(_)));
     let of = u8::try_from(values.len()).unwrap_or(u8::MAX);
     let together = (of > 1 && !files).then_some(Together { group, of });
     if together.is_some()
         && let Some(refused) = values.iter().find_map(Value::refusal)
     {
-        // Without it the others would never be complete.
+        // The group could never be complete without the rejected value.
         return to.leave(refused.words(), id, &values[0].to_string());
     }
     for value in values {

@@ -1,14 +1,14 @@
-//! Times as lists write them.
+//! Parses the timestamp formats used by indicator feeds.
 
 use jiff::civil::DateTime;
 use jiff::tz::Offset;
 use threat::Timestamp;
 
-/// RFC 3339, a date with or without a time (UTC), or seconds since 1970.
+/// Parses RFC 3339, a UTC date with an optional time, or Unix seconds.
 pub fn parse(text: &str) -> Option<Timestamp> {
     let text = text.trim().trim_end_matches("UTC").trim_end();
     if let Ok(seconds) = text.parse::<i64>() {
-        // A year alone, and other small numbers, are no times.
+        // Small numbers, such as a bare year, are not timestamps.
         return (seconds > 100_000_000).then(|| seconds.checked_mul(1_000_000))?.map(at);
     }
     let instant = text.parse::<jiff::Timestamp>().ok();

@@ -1,4 +1,4 @@
-//! What an indicator can be, and how lists write it.
+//! Indicator values and their text formats.
 
 use ipnet::IpNet;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
@@ -7,35 +7,33 @@ use std::fmt;
 use std::net::IpAddr;
 use threat::{Host, Text};
 
-/// An indicator.
+/// The observable that an indicator matches.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Value {
     /// An address or a network.
     Net(IpNet),
-    /// A domain with all that is under it, in lower case.
+    /// A lowercase domain, including all its subdomains.
     Domain(Text),
-    /// A URL: its host in lower case without a port, and its path with the query.
+    /// A URL, as its lowercase host without a port and its path with the query.
     Url(Text, Text),
-    /// MD5, SHA-1 or SHA-256 of a file, in lower case.
+    /// A lowercase MD5, SHA-1 or SHA-256 file hash.
     File(Text),
 }
 
-/// Kinds of indicators, as people count them.
+/// The category of an indicator, for statistics.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Kind {
     /// Addresses and networks.
     Addresses,
-    /// Domains.
     Domains,
-    /// URLs.
     Urls,
-    /// Hashes of files.
+    /// File hashes.
     Files,
 }
 
 impl Kind {
-    /// Its name.
+    /// Returns the display name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Addresses => "addresses",
@@ -46,21 +44,21 @@ impl Kind {
     }
 }
 
-/// Why an indicator is not taken, though it is one.
+/// The reason for rejecting a well-formed indicator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Refusal {
-    /// Its address is of no host on the internet.
+    /// The address is private or reserved.
     Private,
-    /// Half of the internet.
+    /// The network covers too much of the internet.
     Vast,
-    /// A service that all hosts use.
+    /// The address is a public DNS resolver.
     Resolver,
-    /// Every system has such a file.
+    /// The hash is that of the empty file, which exists on every system.
     EmptyFile,
 }
 
 impl Refusal {
-    /// What was left out, in words.
+    /// Returns a description of the rejected indicators.
     pub const fn words(self) -> &'static str {
         match self {
             Self::Private => "private or reserved addresses",
@@ -71,8 +69,8 @@ impl Refusal {
     }
 }
 
-/// Addresses of public resolvers: ordinary hosts ask them all day, and malware does, too, which is
-/// how they come into lists.
+/// Public DNS resolvers. They end up in feeds because malware queries them, but so does every
+/// ordinary host.
 const RESOLVERS: [&str; 16] = [
     "1.0.0.1",
     "1.1.1.1",
@@ -98,7 +96,7 @@ const EMPTY_FILES: [&str; 3] = [
     "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855",
 ];
 
-/// What people write so that nobody clicks on it, and what it stands for.
+/// Defanging sequences and the text that they replace.
 const FANGS: [(&str, &str); 8] = [
     ("[.]", "."),
     ("(.)", "."),
@@ -110,7 +108,7 @@ const FANGS: [(&str, &str); 8] = [
     ("[/]", "/"),
 ];
 
-/// The text as it was before somebody made it harmless.
+/// Reverses defanging, such as `hxxp` and `[.]`.
 fn refanged(text: &str) -> Cow<'_, str> {
     let mut text = Cow::Borrowed(text);
     if text.contains(['[', '(', '{']) {
@@ -128,7 +126,7 @@ fn host_of(text: &str) -> Option<IpAddr> {
     text.parse::<IpAddr>().ok().map(|address| address.to_canonical())
 }
 
-/// An address or a network.
+/// Parses an IP address or a CIDR network.
 pub(crate) fn network(text: &str) -> Option<IpNet> {
     let digits = |c: char| c.is_ascii_hexdigit() || matches!(c, '.' | ':' | '/');
     if !text.chars().all(digits) {
@@ -140,15 +138,15 @@ pub(crate) fn network(text: &str) -> Option<IpNet> {
     }
 }
 
-/// Ends of file names that are no top-level domains: tables of malware are full of them.
+/// File extensions that are not top-level domains. Malware tables contain many file names.
 const FILE_TYPES: [&str; 36] = [
     "apk", "bat", "bin", "cfg", "cmd", "csv", "dat", "dex", "dll", "doc", "docm", "docx", "elf",
     "exe", "gif", "hta", "htm", "html", "iso", "jar", "jpg", "js", "json", "lnk", "log", "msi",
     "pdf", "php", "png", "rar", "scr", "sys", "txt", "vbs", "xls", "xml",
 ];
 
-/// A name that may stand in DNS, in lower case, but for bare ones: a word is no domain. The last
-/// label of those that do begins with a letter: else it is a version or a broken address.
+/// Parses and lowercases a DNS name with at least two labels. The last label must start with a
+/// letter, which excludes version numbers and malformed addresses.
 pub(crate) fn domain(text: &str) -> Option<Text> {
     let text = text.strip_prefix("*.").or_else(|| text.strip_prefix('.')).unwrap_or(text);
     let text = text.strip_suffix('.').unwrap_or(text);
@@ -163,7 +161,7 @@ pub(crate) fn domain(text: &str) -> Option<Text> {
     fits.then(|| text.to_ascii_lowercase().into())
 }
 
-/// Host and port of what stands before a path; the host of an IPv6 address loses its brackets.
+/// Returns the host of a URL authority, without the port or IPv6 brackets.
 pub(crate) fn without_port(authority: &str) -> &str {
     if let Some((address, _)) = authority.strip_prefix('[').and_then(|a| a.split_once(']')) {
         return address;
@@ -174,7 +172,7 @@ pub(crate) fn without_port(authority: &str) -> &str {
     }
 }
 
-/// Parts of a URL after its scheme: host, and path with query.
+/// Splits a URL without its scheme into the host and the path with its query.
 pub(crate) fn parts(rest: &str) -> (&str, &str) {
     let rest = rest.split('#').next().unwrap_or(rest);
     let (authority, path) = match rest.find(['/', '?']) {
@@ -200,7 +198,7 @@ fn file(text: &str) -> Option<Value> {
 }
 
 impl Value {
-    /// The indicator that a text is, defanged or not, if it is one.
+    /// Parses an indicator, which may be defanged.
     pub fn parse(text: &str) -> Option<Self> {
         let text = text.trim().trim_matches(['"', '\'', '`']);
         let refanged = refanged(text);
@@ -214,7 +212,6 @@ impl Value {
         address().map(Self::Net).or_else(|| file(text)).or_else(with_path).or_else(name)
     }
 
-    /// What kind it is.
     pub const fn kind(&self) -> Kind {
         match self {
             Self::Net(_) => Kind::Addresses,
@@ -224,7 +221,7 @@ impl Value {
         }
     }
 
-    /// Why it would be found everywhere, or nowhere but by mistake.
+    /// Returns the reason to reject this value, if it would match everywhere or only by mistake.
     pub fn refusal(&self) -> Option<Refusal> {
         match self {
             Self::Net(net) => {
@@ -251,7 +248,7 @@ impl Value {
     }
 }
 
-/// `0.0.0.0/8` and carrier-grade NAT: no host on the internet either.
+/// Returns whether `address` is in `0.0.0.0/8`, `240.0.0.0/4` or the carrier-grade NAT range.
 const fn is_reserved(address: IpAddr) -> bool {
     let IpAddr::V4(v4) = address else { return false };
     let [first, second, ..] = v4.octets();
@@ -335,7 +332,7 @@ mod tests {
     }
 
     proptest! {
-        /// Stored lists hold what is displayed.
+        /// Stored lists use the display format, so it must round-trip.
         #[test]
         fn what_is_shown_is_read_back(text in "([a-z0-9.:/?=%-]|\\[\\.\\]|hxxp://){1,40}") {
             if let Some(value) = Value::parse(&text) {

@@ -1,13 +1,13 @@
-//! CPU time per record of decoding one file, over several rounds.
+//! Measures the decoding time per record for one file, over several rounds.
 //!
-//! `cargo run --release -p intake --example decode_speed -- FILE [ROUNDS]`
+//! `cargo run --release -p parsers --example decode_speed -- FILE [ROUNDS]`
 #![allow(clippy::disallowed_methods, reason = "a measurement reads a file and a clock")]
 
 use intake::{Decoder, Options};
 use std::time::Instant;
 use threat::SourceId;
 
-/// Bytes pushed at a time, as a file source does.
+/// The number of bytes per push, matching a file source.
 const CHUNK: usize = 256 << 10;
 
 fn main() -> Result<(), Box<dyn std::error::Error>> {

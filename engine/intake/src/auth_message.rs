@@ -1,13 +1,13 @@
-//! Parses the messages of Linux's login services: sshd, PAM, su, sudo, login, ftpd, klogind.
+//! Parses the messages of Linux login services: sshd, PAM, su, sudo, login, ftpd and klogind.
 //!
-//! Each shape is one function from text to [`Told`]; a message without a known shape tells
-//! nothing. Texts are attacker-influenced (user names are): the last ` from ` counts, since the
-//! service writes the address after the name.
+//! Each message pattern has a function that returns an [`AuthMessage`], or `None` if it does not
+//! match. User names are attacker-controlled, so the address is taken from the last ` from `, which
+//! the service writes after the name.
 
 use threat::event::{AuthActivity, Outcome};
 use threat::{Host, Text};
 
-/// What a message tells about an authentication.
+/// The authentication details parsed from a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Told {
     pub(crate) activity: AuthActivity,
@@ -40,7 +40,7 @@ impl Told {
         Self::new(AuthActivity::Logon, Outcome::Failure)
     }
 
-    /// `USER from HOST [port N] [ssh2]`, where the user may be empty or hold spaces.
+    /// Parses `USER from HOST [port N] [ssh2]`, where the user may be empty or contain spaces.
     fn peer(mut self, text: &str) -> Option<Self> {
         let (user, peer) =
             text.rsplit_once(" from ").or_else(|| Some(("", text.strip_prefix("from ")?)))?;
@@ -62,13 +62,13 @@ impl Told {
     }
 }
 
-/// A name that says something.
+/// Returns the trimmed text, or `None` if it is empty.
 fn account(text: &str) -> Option<Text> {
     let text = text.trim();
     (!text.is_empty()).then(|| Text::from(text))
 }
 
-/// What `program`'s `message` tells.
+/// Parses a `message` logged by `program`.
 pub(crate) fn read(program: &str, message: &str) -> Option<Told> {
     if let Some((times, inner)) = repeated(message) {
         let mut told = read(program, inner)?;
@@ -86,7 +86,7 @@ pub(crate) fn read(program: &str, message: &str) -> Option<Told> {
     Some(told)
 }
 
-/// `message repeated N times: [ inner]`
+/// Parses `message repeated N times: [ inner]`.
 fn repeated(message: &str) -> Option<(u32, &str)> {
     let (times, inner) = message.strip_prefix("message repeated ")?.split_once(" times: [")?;
     Some((times.parse().ok()?, inner.strip_suffix(']')?.trim()))
@@ -95,7 +95,7 @@ fn repeated(message: &str) -> Option<(u32, &str)> {
 fn sshd(message: &str) -> Option<Told> {
     let message = message.strip_prefix("error: ").unwrap_or(message);
     if let Some(rest) = message.strip_prefix("PAM: ") {
-        // `Authentication failure for root from HOST`, and what else PAM refuses with
+        // `Authentication failure for root from HOST`, or another PAM rejection.
         let (_, rest) = rest.split_once(" for ")?;
         return Told { method: account("pam"), ..Told::failure() }.peer(rest);
     }
@@ -110,7 +110,7 @@ fn sshd(message: &str) -> Option<Told> {
     if let Some(rest) = message.strip_prefix("Accepted ") {
         let (method, rest) = rest.split_once(" for ")?;
         let told = Told::new(AuthActivity::Logon, Outcome::Success);
-        // a public key's words follow after `ssh2:`
+        // Public key details follow `ssh2:`.
         let rest = rest.split(" ssh2").next().unwrap_or(rest);
         return Told { method: account(method), ..told }.peer(rest);
     }
@@ -122,8 +122,8 @@ fn sshd(message: &str) -> Option<Told> {
     message.strip_prefix(many).and_then(|rest| Told::failure().peer(rest))
 }
 
-/// `Disconnected from authenticating user root HOST port 41 [preauth]`: who gives up before a
-/// logon. At the usual log level a refused key leaves no other line.
+/// Parses `Disconnected from authenticating user root HOST port 41 [preauth]`. At the default log
+/// level, this is the only line that a rejected key produces.
 fn left(message: &str) -> Option<Told> {
     const WAYS: [&str; 3] = ["Connection closed by ", "Connection reset by ", "Disconnected from "];
     let rest = WAYS.iter().find_map(|way| message.strip_prefix(way))?;
@@ -134,7 +134,7 @@ fn left(message: &str) -> Option<Told> {
     Some(Told { user: account(user), host: Some(Host::parse(host)), port, ..Told::failure() })
 }
 
-/// `pam_unix(sshd:auth): ..`, or the same without the module where the tag names it.
+/// Parses `pam_unix(sshd:auth): ..`. The module prefix is absent if the syslog tag names it.
 fn pam(program: &str, message: &str) -> Option<Told> {
     let (service, message) = match message.strip_prefix("pam_") {
         Some(rest) => {
@@ -147,7 +147,7 @@ fn pam(program: &str, message: &str) -> Option<Told> {
     let told = if let Some(fields) = message.strip_prefix("authentication failure; ") {
         pam_fields(Told::failure(), fields)
     } else if let Some(rest) = message.strip_prefix("PAM ") {
-        // sshd's sum of the failures after the first
+        // sshd's count of the failures after the first.
         let (times, rest) = rest.split_once(" more authentication failure")?;
         let told = Told { attempts: times.parse().ok().filter(|n| *n > 0)?, ..Told::failure() };
         pam_fields(told, rest)
@@ -163,13 +163,13 @@ fn pam(program: &str, message: &str) -> Option<Told> {
     Some(Told { service: account(service), ..told })
 }
 
-/// `name by ..`, `name(uid=0) by ..` or just the name.
+/// Extracts the user from `name by ..`, `name(uid=0) by ..` or a bare name.
 fn session_user(text: &str) -> Option<Text> {
     let name = text.split(" by ").next().unwrap_or(text);
     account(name.split("(uid=").next().unwrap_or(name))
 }
 
-/// `logname= uid=0 .. rhost=HOST  user=NAME`
+/// Parses `logname= uid=0 .. rhost=HOST  user=NAME`.
 fn pam_fields(mut told: Told, text: &str) -> Told {
     for word in text.split_ascii_whitespace() {
         match word.split_once('=') {
@@ -181,8 +181,8 @@ fn pam_fields(mut told: Told, text: &str) -> Told {
     told
 }
 
-/// `FAILED SU (to root) alice on pts/0`, `(to root) alice on pts/0`, `Successful su for root by
-/// alice`
+/// Parses `FAILED SU (to root) alice on pts/0`, `(to root) alice on pts/0` and `Successful su for
+/// root by alice`.
 fn su(message: &str) -> Option<Told> {
     let switch = |outcome, user| {
         Some(Told { user: account(user), ..Told::new(AuthActivity::Switch, outcome) })
@@ -203,7 +203,8 @@ fn su(message: &str) -> Option<Told> {
     switch(Outcome::Failure, rest.split_once(" by ")?.1)
 }
 
-/// `alice : TTY=.. ; PWD=.. ; USER=root ; COMMAND=..`, with a complaint first where it failed.
+/// Parses `alice : TTY=.. ; PWD=.. ; USER=root ; COMMAND=..`. On failure, an error message precedes
+/// the fields.
 fn sudo(message: &str) -> Option<Told> {
     let (user, rest) = message.split_once(" : ")?;
     let mut told =
@@ -222,7 +223,7 @@ fn sudo(message: &str) -> Option<Told> {
     Some(told)
 }
 
-/// Whether this names a field of sudo's record, as against the complaint that stands before them.
+/// Returns whether `name` is a sudo field name rather than the start of an error message.
 fn is_field(name: &str) -> bool {
     !name.is_empty() && name.bytes().all(|b| b.is_ascii_uppercase())
 }
@@ -254,7 +255,7 @@ fn other(program: &str, message: &str) -> Option<Told> {
     }
 }
 
-/// The address that a message of another shape names after `from` or `by`.
+/// Returns the address that follows `from` or `by` in an otherwise unrecognized message.
 pub(crate) fn peer_address(message: &str) -> Option<Host> {
     let after = |word: &str| {
         let rest = message.split_once(word)?.1;

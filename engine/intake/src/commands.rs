@@ -1,10 +1,10 @@
-//! Commands that programs of Linux tell of in their messages: those that sudo was asked for, and
-//! those that cron ran. Rules about processes find them by Sysmon's names.
+//! Extracts the commands that sudo and cron log, under Sysmon's field names so that process rules
+//! match them.
 
 use crate::json::Json;
 use crate::record::Draft;
 
-/// Keeps what a message says of a command; `ran` says whether sudo allowed it.
+/// Adds the command fields of `message` to `draft`. `ran` is whether sudo allowed the command.
 pub(crate) fn keep(draft: &mut Draft, program: &str, message: &str, ran: bool) {
     match program {
         "sudo" => sudo(draft, message, ran),
@@ -17,7 +17,8 @@ fn text(draft: &mut Draft, name: &str, value: &str) {
     draft.keep(name, Json::cell(value));
 }
 
-/// `alice : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id -u`. The command is the last.
+/// Parses `alice : TTY=pts/0 ; PWD=/srv ; USER=root ; COMMAND=/usr/bin/id -u`. The command is
+/// always the last field.
 fn sudo(draft: &mut Draft, message: &str, ran: bool) {
     let (fields, command) = message.split_once("COMMAND=").unwrap_or((message, ""));
     if command.is_empty() {
@@ -40,7 +41,8 @@ fn sudo(draft: &mut Draft, message: &str, ran: bool) {
     }
 }
 
-/// `(root) CMD (   cd / && run-parts --report /etc/cron.hourly)`, which a shell runs.
+/// Parses `(root) CMD (   cd / && run-parts --report /etc/cron.hourly)`. cron runs the command in a
+/// shell.
 fn cron(draft: &mut Draft, message: &str) {
     let told = || {
         let (user, rest) = message.strip_prefix('(')?.split_once(") CMD (")?;

@@ -1,5 +1,5 @@
-//! Time, the two sides and the account of JSON records of unknown shape, found by the names that
-//! many products give them: those of tables.
+//! Finds the time, endpoints and user in JSON records of unknown schema, using the same common
+//! field names as tables.
 
 use crate::error::Error;
 use crate::json::{Fields, Json};
@@ -7,11 +7,11 @@ use crate::record::Draft;
 use crate::table::names::{Meaning, meaning};
 use crate::zeek_places::Place;
 
-/// Places that are looked for.
+/// The slots that this module fills.
 const PLACES: [Place; 6] =
     [Place::Time, Place::SrcHost, Place::DstHost, Place::SrcPort, Place::DstPort, Place::User];
 
-/// Whether a value can fill a place; one that cannot stays among the fields.
+/// Returns whether `value` can fill `slot`. A value that cannot remains an untyped field.
 fn fits(place: Place, value: &Json<'_>) -> bool {
     match place {
         Place::SrcHost | Place::DstHost => value.host().is_some(),
@@ -19,14 +19,14 @@ fn fits(place: Place, value: &Json<'_>) -> bool {
     }
 }
 
-/// Fills time, sides and account by their common names. Times without an offset are
-/// `offset_seconds` east of UTC.
+/// Moves the time, endpoints and user from `fields` to `draft`. A time without an offset is taken
+/// as `offset_seconds` east of UTC.
 pub(crate) fn fill(
     draft: &mut Draft,
     fields: &mut Fields<'_>,
     offset_seconds: i32,
 ) -> Result<(), Error> {
-    // of each place the best name's rank, and where it stands
+    // The rank and field index of the best name for each slot.
     let mut best: [Option<(usize, usize)>; PLACES.len()] = [None; PLACES.len()];
     for (at, (name, value)) in fields.iter().enumerate() {
         let Some((Meaning::Of(place), rank)) = meaning(name) else { continue };
@@ -36,7 +36,7 @@ pub(crate) fn fill(
         }
     }
     let [time, src, dst, src_port, dst_port, user] = best.map(|found| found.map(|(_, at)| at));
-    // a port says nothing without its host
+    // A port is meaningless without its host.
     let (src_port, dst_port) =
         (src_port.filter(|_| src.is_some()), dst_port.filter(|_| dst.is_some()));
     let value = |at: Option<usize>| at.map(|at| &fields[at].1);

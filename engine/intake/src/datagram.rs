@@ -1,21 +1,21 @@
-//! How urgent a syslog datagram is, told from its first bytes alone: what is shed under load must
-//! be chosen without parsing it.
+//! Assigns a priority to a syslog datagram from its first bytes, because load shedding cannot
+//! afford to parse it.
 
 use flow::admission::Priority;
 
-/// Facilities of authentication: `auth` and `authpriv` (RFC 5424, table 1).
+/// The facilities `auth` and `authpriv` (RFC 5424, table 1).
 const AUTHENTICATION: [u16; 2] = [4, 10];
 
-/// Severities up to this, alert and emergency, are the most urgent (RFC 5424, table 2).
+/// Severities up to this value, emergency and alert, get the highest priority (RFC 5424, table 2).
 const ALERT: u16 = 1;
 
-/// Severities up to this, error and critical, come before the usual.
+/// Severities up to this value, critical and error, get high priority.
 const ERROR: u16 = 3;
 
-/// What only helps to find errors in programs.
+/// The debug severity, which gets low priority.
 const DEBUG: u16 = 7;
 
-/// The urgency of a datagram by its `<PRI>`; the usual one where there is none.
+/// Returns the priority of a datagram from its `<PRI>` header, or normal priority if it has none.
 pub fn urgency(datagram: &[u8]) -> Priority {
     let Some(value) = priority_value(datagram) else { return Priority::Normal };
     let (facility, severity) = (value / 8, value % 8);
@@ -27,7 +27,7 @@ pub fn urgency(datagram: &[u8]) -> Priority {
     }
 }
 
-/// The number in `<PRI>`, at most 191.
+/// Parses the value of `<PRI>`, which is at most 191.
 fn priority_value(datagram: &[u8]) -> Option<u16> {
     let rest = datagram.strip_prefix(b"<")?;
     let digits = rest.iter().take(4).position(|&b| b == b'>')?;

@@ -1,7 +1,9 @@
-//! The decoder of one source: bytes in, batches of events out, everything accounted for.
+//! The incremental decoder for one source. It turns bytes into event batches and accounts for every
+//! record.
 //!
-//! Work happens in `next_batch`, not in `push`, so that back-pressure is simply not asking. A
-//! decoder made from a checkpoint continues exactly where the checkpoint's batch ended.
+//! Parsing happens in `next_batch` rather than `push`, so a caller applies backpressure by not
+//! requesting batches. A decoder resumed from a checkpoint continues exactly where that
+//! checkpoint's batch ended.
 
 use crate::error::Error;
 use crate::formats::auditd::Call;
@@ -21,35 +23,37 @@ use threat::event::{Position, RawRef};
 use threat::limits::{BATCH_EVENTS, BATCH_SPAN_SECS, RECORD_BYTES};
 use threat::{Event, EventBatch, IntakeCounts, SourceId, Timestamp};
 
-/// [`weight`] of a batch: it is closed early when long records fill it, so that it does not grow to
-/// 256 of them.
+/// The total [`weight`] at which a batch is closed early, so that it cannot hold 256 large records.
 pub const BATCH_BYTES: usize = 3 << 18;
 
-/// [`weight`] of one event: the longest records take two or three times their length, and what
-/// would take more is set aside. With all before it in a batch it fits into a message of nodes.
+/// The maximum [`weight`] of one event. Heavier events are quarantined.
+///
+/// The longest records weigh two or three times their length. An event of this weight still fits
+/// into one message between nodes, together with the rest of its batch.
 pub const EVENT_BYTES: usize = 3 << 20;
 
-/// How to read a source.
+/// The options of a [`Decoder`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Options {
-    /// The year of syslog dates that have none.
+    /// The year assumed for syslog dates without one.
     pub reference_year: i16,
-    /// A syslog date without a year that would be later than this is of the year before: in
-    /// January a log still holds December. `None` takes the reference year as it is.
+    /// A syslog date without a year that would fall after this time is moved to the previous year,
+    /// because a log read in January may still contain December. `None` always uses the reference
+    /// year.
     #[serde(default)]
     pub not_after: Option<Timestamp>,
-    /// Seconds east of UTC of local times that name no offset.
+    /// The offset, in seconds east of UTC, of local times without one.
     pub utc_offset_seconds: i32,
-    /// What dates of tables begin with; `None` finds it by the first rows. It is not sent: nodes of
-    /// the last release know no such field.
+    /// The day and month order of dates in tables, or `None` to infer it from the first rows. It is
+    /// not serialized, because nodes on the previous release lack this field.
     #[serde(skip)]
     pub date_order: Option<DateOrder>,
-    /// The one format to read; `None` finds it by content, record by record where formats are
-    /// mixed.
+    /// The only format to accept, or `None` to detect it from content. Detection is per record, so
+    /// formats may be mixed.
     pub format: Option<Format>,
-    /// A longer record is set aside without being held.
+    /// The size above which a record is quarantined without being buffered.
     pub max_record_bytes: usize,
-    /// Events in a batch.
+    /// The maximum number of events in a batch.
     pub batch_events: usize,
 }
 
@@ -67,14 +71,13 @@ impl Default for Options {
     }
 }
 
-/// Where a decoder stood at the end of a batch, with everything it needs to go on from there.
+/// The state of a decoder at the end of a batch, sufficient to resume from there.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// The source.
     pub source: SourceId,
-    /// Bytes before the next record.
+    /// The byte offset of the next record.
     pub offset: u64,
-    /// Lines before the next record.
+    /// The number of lines before the next record.
     pub line: u64,
     /// Counts up to `offset`.
     pub counts: IntakeCounts,
@@ -84,25 +87,25 @@ pub struct Checkpoint {
     headers: Headers,
 }
 
-/// How many fields found a typed place. Fields that fill one and are kept by name too count as
-/// both.
+/// Counts of typed and untyped fields. A field that fills a typed slot and is also stored in
+/// `extra` counts as both.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Coverage {
-    /// Fields that found a typed place.
+    /// Fields mapped to a typed slot.
     pub typed: u64,
-    /// Fields kept by name in `extra`.
+    /// Fields stored by name in `extra`.
     pub extra: u64,
 }
 
 impl Coverage {
-    /// The typed share; 1 when there were no fields.
+    /// Returns the fraction of fields that are typed, or 1 if there were none.
     pub fn share(&self) -> f64 {
         let all = self.typed + self.extra;
         if all == 0 { 1.0 } else { self.typed as f64 / all as f64 }
     }
 }
 
-/// A [`Checkpoint`] without what only comments change.
+/// A [`Checkpoint`] without the headers, which only header lines change.
 #[derive(Clone, Copy)]
 struct Standing {
     offset: u64,
@@ -112,7 +115,7 @@ struct Standing {
     format: Option<Format>,
 }
 
-/// Decodes one source.
+/// An incremental decoder for one source.
 #[derive(Debug)]
 pub struct Decoder {
     source: SourceId,
@@ -124,27 +127,27 @@ pub struct Decoder {
     layouts: Option<Layouts>,
     /// Present after [`Self::list_rejections`].
     rejections: Option<Vec<(u64, Error)>>,
-    /// Not in a checkpoint: after one, `last message repeated 5 times` is about nothing.
+    /// Not checkpointed, so `last message repeated 5 times` has no referent right after a resume.
     last: Option<Last>,
-    /// Not in a checkpoint either.
+    /// Not checkpointed either.
     call: Option<Call>,
     counts: IntakeCounts,
     coverage: Coverage,
     quarantine: Quarantine,
     batch: EventBatch,
-    /// Of all events in `batch`.
+    /// The total weight of the events in `batch`.
     weight: usize,
-    /// The event of the last record when it lies too far from the batch's first, with its raw
-    /// bytes: it begins the next batch.
+    /// An event, with its raw bytes, that is too far in time from the start of its batch and
+    /// therefore starts the next one.
     ahead: Option<(Event, Vec<u8>)>,
-    /// Why the source broke off.
+    /// The reason the source was aborted.
     broken: String,
-    /// At the end of the last batch handed out.
+    /// The state at the end of the last batch returned.
     checkpoint: Checkpoint,
 }
 
 impl Decoder {
-    /// A decoder at the beginning of a source.
+    /// Creates a decoder at the start of a source.
     pub fn new(source: SourceId, options: Options) -> Self {
         let checkpoint = Checkpoint {
             source,
@@ -158,8 +161,8 @@ impl Decoder {
         Self::resume(options, &checkpoint)
     }
 
-    /// A decoder that continues at `checkpoint.offset`, with the format and header held there. The
-    /// quarantine starts empty; the counts go on.
+    /// Creates a decoder that continues at `checkpoint.offset`, with the checkpoint's format,
+    /// headers and counts. The quarantine starts empty.
     pub fn resume(options: Options, checkpoint: &Checkpoint) -> Self {
         Self {
             source: checkpoint.source,
@@ -195,7 +198,7 @@ impl Decoder {
         SenderHeaders { current: self.headers.clone(), zeek }
     }
 
-    /// Lists every rejected record from now on, whereas the quarantine holds only the first ones.
+    /// Starts recording every rejected record, whereas the quarantine stores only the first ones.
     /// Call [`Self::take_rejections`] after each chunk to bound the list.
     pub fn list_rejections(&mut self) {
         self.rejections.get_or_insert_default();
@@ -206,33 +209,36 @@ impl Decoder {
         self.rejections.as_mut().map(std::mem::take).unwrap_or_default()
     }
 
-    /// How to read dates without a year from the next record on, as in [`Options`].
+    /// Sets the handling of dates without a year from the next record on. See [`DecoderOptions`].
     pub const fn date(&mut self, reference_year: i16, not_after: Option<Timestamp>) {
         (self.options.reference_year, self.options.not_after) = (reference_year, not_after);
     }
 
-    /// Takes the source's next bytes, in chunks of any size. Ask for batches until there is none
-    /// before pushing again: then never more than one chunk and one record are held.
+    /// Appends a chunk of any size. Drain all batches before pushing again, so that at most one
+    /// chunk and one record are buffered.
     pub fn push(&mut self, bytes: &[u8]) {
         self.framer.push(bytes);
     }
 
-    /// The source has ended: a last line without a line end is a record too.
+    /// Signals the end of the source. A final line without a terminator counts as a record.
     pub fn finish(&mut self) {
         self.framer.finish();
     }
 
-    /// The source broke off (a truncated archive, say): what is left of the last record is
-    /// quarantined with this reason, and so is the end itself where nothing is left, so that it
-    /// shows.
+    /// Signals that the source ended abnormally, as with a truncated archive.
+    ///
+    /// The remainder of the last record is quarantined with `reason`. An empty remainder is
+    /// quarantined too, so that the failure is visible.
     pub fn abort(&mut self, reason: &str) {
         self.broken = reason.to_owned();
         self.framer.abort();
     }
 
-    /// A full batch; with `flush` whatever there is, even a batch without events when other
-    /// records moved the offset. Its `sequence` is 0: the caller numbers batches. `None`: push
-    /// more.
+    /// Returns the next full batch, or `None` if more input is needed.
+    ///
+    /// With `flush`, also returns a partial batch, which has no events if only comments or rejected
+    /// records advanced the offset. The batch's `sequence` is 0, because the caller numbers
+    /// batches.
     pub fn next_batch(&mut self, flush: bool) -> Option<EventBatch> {
         if let Some((event, raw)) = self.ahead.take() {
             self.weight += weight(&event);
@@ -260,7 +266,8 @@ impl Decoder {
         (flush && moved).then(|| self.take_batch(self.standing()))
     }
 
-    /// Takes the last event out again when the batch would span too much with it.
+    /// Moves the last event to the next batch if it makes this one span too much time. Returns
+    /// whether it did.
     fn part_far_event(&mut self) -> bool {
         let [first, .., last] = self.batch.events.as_slice() else { return false };
         if last.apart(first) <= BATCH_SPAN_SECS {
@@ -273,32 +280,32 @@ impl Decoder {
         true
     }
 
-    /// Counts of everything decoded so far; they always balance.
+    /// Returns the counts of all records decoded so far, which always balance.
     pub const fn counts(&self) -> IntakeCounts {
         self.counts
     }
 
-    /// The format of the last record that one was found for.
+    /// Returns the format of the last recognized record.
     pub const fn format(&self) -> Option<Format> {
         self.format
     }
 
-    /// Records set aside since this decoder was made.
+    /// Returns the records quarantined since this decoder was created.
     pub const fn quarantine(&self) -> &Quarantine {
         &self.quarantine
     }
 
-    /// How many fields found a typed place.
+    /// Returns the counts of typed and untyped fields.
     pub const fn coverage(&self) -> Coverage {
         self.coverage
     }
 
-    /// The state at the end of the last batch handed out (at the beginning before the first).
+    /// Returns the state at the end of the last batch returned, or the initial state before the
+    /// first.
     pub const fn checkpoint(&self) -> &Checkpoint {
         &self.checkpoint
     }
 
-    /// Where the decoder stands between two records.
     fn standing(&self) -> Standing {
         let position = self.framer.position();
         Standing {
@@ -318,7 +325,7 @@ impl Decoder {
             counts: at.counts,
             coverage: at.coverage,
             format: at.format,
-            // Only a comment changes these, and it ends no batch.
+            // Only header lines change these, and a header line never ends a batch.
             headers: self.headers.clone(),
         };
         let next = EventBatch {
@@ -334,7 +341,7 @@ impl Decoder {
         batch
     }
 
-    /// Decodes one record and accounts for it.
+    /// Decodes one record and updates the counts.
     fn record(&mut self, position: Position, frame: Frame) {
         self.counts.read += 1;
         self.counts.bytes += self.framer.position().offset - position.offset;
@@ -384,7 +391,7 @@ impl Decoder {
     }
 }
 
-/// Appends an event with its raw bytes.
+/// Appends an event and its raw bytes to `batch`.
 fn hold(batch: &mut EventBatch, mut event: Event, raw: &[u8]) {
     event.raw = RawRef { start: batch.bytes.len() as u32, len: raw.len() as u32 };
     batch.bytes.extend_from_slice(raw);

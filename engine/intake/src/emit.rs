@@ -1,14 +1,14 @@
-//! Events as OCSF 1.8 JSON. `formats::ocsf` reads it back to an equal event, apart from `position`
-//! and `raw`, which belong to the source that an event was read from.
+//! Serializes events as OCSF 1.8 JSON. `formats::ocsf` parses the result back to an equal event,
+//! except for `position` and `raw`, which belong to the original source.
 //!
-//! Standard attributes carry what OCSF has a place for. What it has none for, or only a coarser
-//! one (microseconds, wire bytes, the origin's log), is repeated exactly under
-//! `unmapped.watchfire`, and `extra` goes to `unmapped` by name. Classes without endpoints carry
-//! the sides there as well. Numbers that are not finite have no JSON form and become null; intake
-//! makes none.
+//! Fields use standard attributes where OCSF has them. Values that OCSF cannot represent exactly
+//! (microseconds, wire bytes, the origin log) are also written under `unmapped.watchfire`, as are
+//! the endpoints of classes that have none. `extra` fields go to `unmapped` by name. Non-finite
+//! numbers have no JSON form and become null; the parsers never produce them.
 //!
-//! Mapping: Flow, Tls -> 4001; Http -> 4002; Dns -> 4003; Authentication -> 3002; Finding -> 2004;
-//! File -> 4010; Anomaly, Generic -> base event. `conn_state` -> `activity_id` and `status_code`.
+//! Classes: Flow and Tls -> 4001; Http -> 4002; Dns -> 4003; Authentication -> 3002; Finding ->
+//! 2004; File -> 4010; Anomaly and Generic -> base event. `conn_state` maps to `activity_id` and
+//! `status_code`.
 
 use serde_json::{Map, Value as Out, json};
 use threat::event::{
@@ -19,12 +19,12 @@ use threat::event::{
 /// The schema version written into `metadata.version`.
 const OCSF_VERSION: &str = "1.8.0";
 
-/// The member of `unmapped` that holds what OCSF has no exact place for.
+/// The member of `unmapped` that holds the values OCSF cannot represent exactly.
 pub(crate) const OWN: &str = "watchfire";
 
 type Object = Map<String, Out>;
 
-/// An event as an OCSF object.
+/// Converts an event to an OCSF object.
 pub fn emit(event: &Event) -> Out {
     let mut top = Object::new();
     let mut own = Object::new();
@@ -61,7 +61,8 @@ pub fn emit(event: &Event) -> Out {
     Out::Object(top)
 }
 
-/// `extra` by name beside our own member, with the order of the names where it is not theirs.
+/// Builds `unmapped` from the `extra` fields and the extension object. Records the field order
+/// unless it is sorted.
 fn unmapped(event: &Event, mut own: Object) -> Object {
     let names: Vec<&str> = event.extra.iter().map(|(n, _)| n.as_str()).collect();
     if !names.is_sorted() {
@@ -79,7 +80,7 @@ fn unmapped(event: &Event, mut own: Object) -> Object {
     members
 }
 
-/// An untyped value.
+/// Converts an untyped value to JSON.
 fn out(value: &Value) -> Out {
     match value {
         Value::Null => Out::Null,
@@ -100,7 +101,7 @@ fn put<T: Clone + Into<PutValue>>(object: &mut Object, name: &str, value: &Optio
     }
 }
 
-/// Typed values as JSON.
+/// A typed field converted to JSON.
 struct PutValue(Out);
 
 macro_rules! put_value {
@@ -126,8 +127,8 @@ fn endpoint(e: &Endpoint) -> Out {
     object.into()
 }
 
-/// Endpoints stand at the top where the class has them, in the evidence of a finding, else with
-/// us.
+/// Writes the endpoints at the top level if the class has them, in `evidences` for an alert, and
+/// otherwise in the extension object.
 fn sides(event: &Event, top: &mut Object, own: &mut Object) {
     let mut both = Object::new();
     for (name, side) in [("src_endpoint", &event.src), ("dst_endpoint", &event.dst)] {
@@ -147,7 +148,7 @@ fn sides(event: &Event, top: &mut Object, own: &mut Object) {
     }
 }
 
-/// Fills in the class's own attributes; answers with the activity and the severity.
+/// Writes the class-specific attributes and returns the activity ID and severity ID.
 fn body(body: &Body, top: &mut Object, own: &mut Object) -> (u32, u8) {
     let informational = 1;
     let activity = match body {
@@ -213,8 +214,7 @@ fn flow(f: &Flow, top: &mut Object, own: &mut Object) -> u32 {
     flow_activity(f.state)
 }
 
-/// What each of the thirteen states means in OCSF's words: open, close, reset, fail, refuse,
-/// traffic.
+/// Maps a connection state to an OCSF activity: open, close, reset, fail, refuse or traffic.
 const fn flow_activity(state: ConnState) -> u32 {
     match state {
         ConnState::S1 => 1,

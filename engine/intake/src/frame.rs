@@ -1,8 +1,8 @@
-//! Bytes to records: lines, and JSON documents and audit events written over several lines.
+//! Splits a byte stream into records: single lines, multi-line JSON documents and multi-line audit
+//! events.
 //!
-//! Holds at most one chunk and one record. A record over the limit is not held: its bytes are
-//! dropped as they come, and only its length and beginning are told. What records mean is not
-//! known here.
+//! The framer buffers at most one chunk and one record. An oversized record is discarded as it
+//! arrives, and only its length and an excerpt are reported. Records are not interpreted here.
 
 mod elements;
 mod events;
@@ -12,14 +12,14 @@ use memchr::memchr;
 use threat::event::Position;
 use threat::limits::QUARANTINE_EXCERPT;
 
-/// A record, or the place of one that is none.
+/// A framed record, or the remains of an invalid one.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) enum Frame {
     /// Bytes `start..end` of [`Framer::bytes`].
     Record { start: usize, end: usize },
-    /// A record over the limit: its length and its beginning.
+    /// An oversized record, with its length and first bytes.
     TooLong { length: u64, excerpt: Vec<u8> },
-    /// The source broke off: what was left of a record, `start..end` of [`Framer::bytes`].
+    /// The partial record left by an aborted source, as `start..end` of [`Framer::bytes`].
     Broken { start: usize, end: usize },
 }
 
@@ -28,15 +28,15 @@ enum End {
     Open,
     Finished,
     Aborted,
-    /// The end has been told.
+    /// The end has been reported to the caller.
     Told,
 }
 
-/// A record whose bytes are being dropped.
+/// An oversized record that is being discarded.
 #[derive(Debug)]
 struct Skip {
     length: u64,
-    /// Whole lines of it before the one that is being dropped.
+    /// The number of complete lines before the one being discarded.
     lines: u64,
     excerpt: Vec<u8>,
     ended: bool,
@@ -46,43 +46,41 @@ struct Skip {
 #[derive(Debug)]
 pub(crate) struct Framer {
     buffer: Vec<u8>,
-    /// Start of the record being framed.
+    /// The start of the current record.
     head: usize,
-    /// Start of the line being framed; after `head` only inside of a document.
+    /// The start of the current line, which differs from `head` only inside a document.
     line_start: usize,
-    /// Bytes before this hold no line end that has not been looked at.
+    /// The position up to which the buffer has been searched for line terminators.
     scanned: usize,
-    /// What was opened and may go on in the next line.
+    /// The open multi-line record, if any.
     document: Option<Document>,
-    /// Source offset of the buffer's first byte.
+    /// The source offset of the buffer's first byte.
     base: u64,
-    /// Lines before `head`, and complete lines of the document in it.
+    /// The number of lines before `head`. `document_lines` counts the complete lines of the open
+    /// document.
     lines: u64,
     document_lines: u64,
-    /// The array whose elements are the records.
     array: Array,
     skip: Option<Skip>,
     end: End,
     limit: usize,
 }
 
-/// A record of several lines.
+/// A multi-line record.
 #[derive(Clone, Copy, Debug)]
 enum Document {
-    /// JSON, with the indentation of its first brace.
+    /// A JSON document, with the indentation of its opening brace.
     Json(usize),
-    /// An event of the audit daemon.
+    /// An audit event.
     Event,
 }
 
-/// Whether records are the elements of an array on one line.
+/// Whether the records are the elements of a single-line JSON array.
 #[derive(Debug)]
 enum Array {
-    /// They are lines or documents.
     No,
-    /// Reading goes on somewhere in a source: the first record tells.
+    /// Unknown after resuming in the middle of a source. The first record decides.
     Perhaps(Scan),
-    /// They are.
     Yes(Scan),
 }
 
@@ -108,12 +106,12 @@ impl Framer {
         &self.buffer
     }
 
-    /// The place of the next record.
+    /// Returns the position of the next record.
     pub(crate) fn position(&self) -> Position {
         Position { offset: self.base + self.head as u64, line: self.lines + 1 }
     }
 
-    /// What has not been framed yet, and whether nothing comes after it.
+    /// Returns the bytes not framed yet, and whether the source has ended.
     pub(crate) fn ahead(&self) -> (&[u8], bool) {
         (&self.buffer[self.head..], self.end != End::Open)
     }
@@ -139,7 +137,7 @@ impl Framer {
         self.buffer.extend_from_slice(bytes);
     }
 
-    /// Drops what has been framed. An unusually large buffer is given back once it is empty.
+    /// Drops the framed bytes. Frees an unusually large buffer once it is empty.
     fn compact(&mut self) {
         self.base += self.head as u64;
         self.line_start -= self.head;
@@ -163,7 +161,7 @@ impl Framer {
         }
     }
 
-    /// The next record with its place; after it, `position` is behind it.
+    /// Returns the next record and its position, and advances past it.
     pub(crate) fn next(&mut self) -> Option<(Position, Frame)> {
         let position = self.position();
         if self.skip.is_some() {
@@ -212,21 +210,23 @@ impl Framer {
             self.line_start = line_end + 1;
             self.document_lines += 1;
             if self.line_start - self.head > self.limit {
-                // a document over the limit ends with the line that crosses it
+                // An oversized document ends with the line that crosses the limit.
                 let lines = self.document_lines;
                 return Some((position, self.cut(line_end, line_end + 1, lines)));
             }
         }
     }
 
-    /// The next element of an array, or what stands before the first one; `Some(None)` when more
-    /// has to be seen. `None`: this is no array, or its element is too long for one.
+    /// Frames the next array element, or the text before the first one.
+    ///
+    /// Returns `Some(None)` if more input is needed, and `None` if this is not an array or the
+    /// element is too long.
     fn element(&mut self) -> Option<Option<Frame>> {
         let (bytes, last) = (&self.buffer[self.head..], self.end != End::Open);
         let first = *bytes.first()?;
         let scan = match &mut self.array {
             Array::No if !matches!(first, b'[' | b'{') => return None,
-            // Only the first record of a source may hold the others.
+            // Only the first record of a source may wrap an array of records.
             Array::No if first == b'{' && self.base + self.head as u64 > 0 => return None,
             Array::No => match opening(bytes, self.base + self.head as u64 == 0) {
                 Opening::Array(length) => {
@@ -247,8 +247,8 @@ impl Framer {
         let too_long = scan.seen() > self.limit;
         let within = matches!(self.array, Array::Yes(_));
         let Some(found) = found else {
-            // What has no end is left to lines; so is what goes on behind one, where no array is
-            // known to be around it.
+            // Fall back to line framing if the element never ends, or if it spans lines outside a
+            // known array.
             if last || too_long || (!within && memchr(b'\n', bytes).is_some()) {
                 self.array = Array::No;
                 return None;
@@ -259,7 +259,7 @@ impl Framer {
         let is_element = within || (same_line && (found.more || found.closes));
         self.array = match (is_element, found.more) {
             (true, true) => Array::Yes(Scan::default()),
-            // One element a line: only the last one may tell.
+            // With one element per line, only the last element reveals the array.
             (false, true) => Array::Perhaps(Scan::default()),
             (_, false) => Array::No,
         };
@@ -271,7 +271,7 @@ impl Framer {
         Some(Some(self.cut(end, next, lines)))
     }
 
-    /// Frames `head..end` and goes on at `next`.
+    /// Frames `head..end` and continues at `next`.
     fn cut(&mut self, end: usize, next: usize, lines: u64) -> Frame {
         let start = self.head;
         self.head = next;
@@ -287,13 +287,13 @@ impl Framer {
         Frame::Record { start, end }
     }
 
-    /// Whether an event of this length may go on: then a line that crosses the limit is long enough
-    /// to tell whether it belongs to it.
+    /// Returns whether an audit event of this length may continue. The margin ensures that a line
+    /// crossing the limit is long enough to be attributed.
     fn has_room(&self, length: usize) -> bool {
         length + events::HEAD <= self.limit
     }
 
-    /// Frames a document that was left open: what begins at `line_start` is another record.
+    /// Frames an unterminated document, because another record starts at `line_start`.
     fn cut_before_line(&mut self) -> Frame {
         let end = self.line_start;
         self.scanned = end;
@@ -304,8 +304,8 @@ impl Framer {
         self.buffer[start..end.min(start + QUARANTINE_EXCERPT)].to_vec()
     }
 
-    /// Whether the document was left open before the line that begins at `line_start`, as far as
-    /// that line is here: what is said of its end may still change, its beginning does not.
+    /// Returns whether the partial line at `line_start` already shows that the open document is
+    /// unterminated. More input cannot change the start of that line.
     fn is_left_open(&self) -> bool {
         let line = &self.buffer[self.line_start..];
         match self.document {
@@ -322,7 +322,8 @@ impl Framer {
         }
     }
 
-    /// No further line end: wait, begin to drop, or hand out what is left.
+    /// Handles a buffer without another line terminator: waits, starts discarding, or returns the
+    /// remainder.
     fn tail(&mut self, position: Position) -> Option<(Position, Frame)> {
         if self.is_left_open() {
             return Some((position, self.cut_before_line()));
@@ -355,7 +356,7 @@ impl Framer {
         }
     }
 
-    /// A dropped record is told when its end is known.
+    /// Reports a discarded record once its end is known.
     fn end_of_skip(&mut self, position: Position) -> Option<(Position, Frame)> {
         let ended = self.skip.as_ref()?.ended;
         if !ended && self.end == End::Open {
@@ -440,7 +441,7 @@ mod tests {
         assert_eq!(texts, ["{\n  \"a\": 1", "{\"b\": 2}", "x"]);
     }
 
-    /// Neither the end of the source nor the limit may take it for a part of the document.
+    /// Neither the end of the source nor the size limit may merge the record into the document.
     #[test]
     fn a_record_behind_an_open_document_needs_no_line_end() {
         let document = "{\n  \"a\": 1";

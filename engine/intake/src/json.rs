@@ -1,9 +1,8 @@
-//! One JSON record as a tree that borrows its keys and texts from the line.
+//! A JSON record as a tree that borrows its keys and strings from the input.
 //!
-//! A streaming serde visitor builds it; there is no `serde_json::Value` and, for usual records, no
-//! allocation besides the field list. The tree is also how the other formats hand a single value
-//! to the field mappers: text from a table is `Json::Text`, and the readers below take numbers
-//! from both.
+//! A streaming serde visitor builds the tree without `serde_json::Value`, so a typical record
+//! allocates only its field list. Other formats also use the tree to pass values to the field
+//! mappers: a table cell is a `Json::Text`, and the accessors parse numbers from text too.
 
 use crate::error::{Error, shown};
 use crate::number::{whole, written};
@@ -14,33 +13,33 @@ use std::fmt;
 use threat::event::Value;
 use threat::{Host, Text, Timestamp};
 
-/// Nesting that a record may have: real ones stay under ten, and each level costs stack.
+/// The maximum nesting depth of a record. Real records stay under ten, and each level uses stack.
 pub const JSON_DEPTH: usize = 32;
 
-/// Members that a record may have, all levels together: the widest real ones (process events,
-/// dumps of settings) have a few hundred, and looking members up costs time by their number.
+/// The maximum number of members in a record, across all levels. The widest real records (process
+/// events, configuration dumps) have a few hundred, and lookups are linear.
 pub const JSON_MEMBERS: usize = 4_096;
 
-/// Bytes of all names of members as they are kept, each with those of the objects around it: a long
-/// name is written once in a record, and kept with each member of its object.
+/// The maximum total size of the flattened member names. A long object name appears once in the
+/// record but is repeated for each of its members after flattening.
 pub const JSON_NAMES: usize = 1 << 20;
 
-/// Fields that a typical record has: sized so that the list is allocated once.
+/// The initial capacity of the field list, so that a typical record allocates it once.
 const USUAL_FIELDS: usize = 28;
 
-/// The same of an object inside of it.
+/// The initial capacity for a nested object.
 const USUAL_MEMBERS: usize = 12;
 
-/// The members of an object, in their order.
+/// The members of an object, in order.
 pub(crate) type Fields<'a> = Vec<(Cow<'a, str>, Json<'a>)>;
 
-/// A JSON value, or the text of a table's cell.
+/// A JSON value, or the text of a table cell.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum Json<'a> {
     Null,
     Bool(bool),
     Int(i64),
-    /// Whole numbers over `i64::MAX`.
+    /// An integer above `i64::MAX`.
     Big(u64),
     Float(f64),
     Text(Cow<'a, str>),
@@ -48,8 +47,8 @@ pub(crate) enum Json<'a> {
     Map(Fields<'a>),
 }
 
-/// The members of the one object that the line must be. A trailing comma (of an array written one
-/// element a line) is allowed.
+/// Parses a line that holds exactly one object. A trailing comma is allowed, for arrays written one
+/// element per line.
 pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
     let line = line.trim();
     let line = line.strip_suffix(',').unwrap_or(line);
@@ -80,17 +79,17 @@ pub(crate) fn parse(line: &str) -> Result<Fields<'_>, Error> {
     }
 }
 
-/// How the visitor says that it went too deep; serde errors carry nothing but text.
+/// The visitor's error for excessive depth. serde errors carry only text.
 const DEPTH_MESSAGE: &str = "too deep";
-/// How it says that there were too many members.
+/// The visitor's error for too many members.
 const WIDTH_MESSAGE: &str = "too wide";
-/// How it says that their names are too long.
+/// The visitor's error for oversized member names.
 const NAMES_MESSAGE: &str = "names too long";
 
-/// Reads one value at a depth, counting the record's members and their names.
+/// A visitor for one value, which enforces the limits on depth, members and name size.
 struct Node<'c> {
     depth: usize,
-    /// Bytes of the names of the objects around it.
+    /// The total length of the enclosing objects' names.
     around: usize,
     members: &'c Cell<usize>,
     names: &'c Cell<usize>,
@@ -177,7 +176,7 @@ impl<'de> Visitor<'de> for Node<'_> {
     }
 }
 
-/// Reads one member name.
+/// A visitor for one member name.
 struct Key;
 
 impl<'de> DeserializeSeed<'de> for Key {
@@ -204,17 +203,16 @@ impl<'de> Visitor<'de> for Key {
     }
 }
 
-/// The member of that name.
+/// Returns the first member named `name`.
 pub(crate) fn get<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     fields.iter().find(|(n, _)| n == name).map(|(_, v)| v)
 }
 
-/// Whether there is a member of that name.
 pub(crate) fn has(fields: &Fields<'_>, name: &str) -> bool {
     get(fields, name).is_some()
 }
 
-/// Objects inside become members with dotted names; lists stay.
+/// Flattens nested objects into members with dotted names. Lists are left unchanged.
 pub(crate) fn flatten<'a>(fields: Fields<'a>) -> Fields<'a> {
     if !fields.iter().any(|(_, v)| matches!(v, Json::Map(_))) {
         return fields;
@@ -227,7 +225,7 @@ pub(crate) fn flatten<'a>(fields: Fields<'a>) -> Fields<'a> {
     flat
 }
 
-/// Depth is bounded by the reader's [`JSON_DEPTH`].
+/// The recursion is bounded by the parser's [`MAX_JSON_DEPTH`].
 fn flatten_into<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) {
     match value {
         Json::Map(members) if !members.is_empty() => {
@@ -240,17 +238,15 @@ fn flatten_into<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) 
 }
 
 impl<'a> Json<'a> {
-    /// Text of a table's cell.
     pub(crate) fn cell(text: &'a str) -> Self {
         Json::Text(Cow::Borrowed(text))
     }
 
-    /// The text, if it is one.
     pub(crate) fn as_str(&self) -> Option<&str> {
         if let Json::Text(t) = self { Some(t) } else { None }
     }
 
-    /// Text for a typed place: numbers as written, what is empty as nothing.
+    /// Converts a scalar to text. Returns `None` for empty strings, null, lists and objects.
     pub(crate) fn text(&self) -> Option<Text> {
         match self {
             Json::Text(t) if t.is_empty() => None,
@@ -263,7 +259,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// Each element's text, or the one text.
+    /// Returns the text of each list element, or of the scalar itself.
     pub(crate) fn texts(&self) -> Vec<Text> {
         match self {
             Json::List(items) => items.iter().filter_map(Json::text).collect(),
@@ -271,7 +267,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// A whole number of at least 0.
+    /// Parses a non-negative integer.
     pub(crate) fn count(&self) -> Result<Option<u64>, Error> {
         match self {
             Json::Null => Ok(None),
@@ -290,7 +286,7 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// A finite number of at least 0.
+    /// Parses a finite, non-negative number.
     pub(crate) fn amount(&self) -> Result<Option<f64>, Error> {
         let n = match self {
             Json::Null => return Ok(None),
@@ -304,7 +300,7 @@ impl<'a> Json<'a> {
         if n.is_finite() && n >= 0.0 { Ok(Some(n)) } else { Err(Error::NotFinite) }
     }
 
-    /// True or false.
+    /// Parses a boolean.
     pub(crate) fn flag(&self) -> Result<Option<bool>, Error> {
         match self {
             Json::Null => Ok(None),
@@ -321,18 +317,18 @@ impl<'a> Json<'a> {
         }
     }
 
-    /// A port.
+    /// Parses a port number.
     pub(crate) fn port(&self) -> Result<Option<u16>, Error> {
         let Some(n) = self.count()? else { return Ok(None) };
         u16::try_from(n).map(Some).map_err(|_| Error::Port(n.to_string()))
     }
 
-    /// A machine.
+    /// Parses a host, treating empty text and `-` as absent.
     pub(crate) fn host(&self) -> Option<Host> {
         self.as_str().map(str::trim).filter(|t| !t.is_empty() && *t != "-").map(Host::parse)
     }
 
-    /// A point of time; text without an offset is `offset_seconds` east of UTC.
+    /// Parses a timestamp. Text without an offset is taken as `offset_seconds` east of UTC.
     pub(crate) fn time(&self, offset_seconds: i32) -> Result<Timestamp, Error> {
         let time = match self {
             Json::Int(n) => crate::time::epoch_int(*n),
@@ -343,8 +339,8 @@ impl<'a> Json<'a> {
         time.ok_or_else(|| Error::Time(self.text().map_or_else(String::new, |t| shown(&t))))
     }
 
-    /// The untyped form. Members are sorted by name and the last of equal names stays, so that
-    /// equal records give equal values; not-finite numbers become text.
+    /// Converts to an untyped [`Value`]. Members are sorted by name and the last duplicate wins, so
+    /// that equal records give equal values. Non-finite numbers become text.
     pub(crate) fn value(self) -> Value {
         match self {
             Json::Null => Value::Null,

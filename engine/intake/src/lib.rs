@@ -1,10 +1,12 @@
-//! Bytes to events and back: one file per format.
+//! Log parsers that turn raw bytes into typed events, with one module per format.
 //!
-//! [`Decoder`] turns a source's bytes into batches of typed events, incrementally and in bounded
-//! memory; [`emit`] writes an event as OCSF. Formats are found by content and may be mixed in one
-//! source. A malformed record never stops a source: it is counted and kept in a bounded
-//! [`Quarantine`] with its place and reason. Nothing here reads a file, a socket or a clock;
-//! sources, decompression and acknowledgement belong to the node.
+//! [`Decoder`] parses a source incrementally, in bounded memory, into batches of events. [`emit`]
+//! writes an event back as OCSF. Formats are detected from content and may be mixed within a
+//! source. A malformed record never stops a source: it is counted and stored in a bounded
+//! [`Quarantine`] with its position and the reason.
+//!
+//! This crate does no I/O and reads no clock. Decompression is in `unpacking`; sources and
+//! acknowledgements are in the node. Start reading at [`Decoder`], then see [`formats`].
 
 mod auth_message;
 mod commands;

@@ -1,4 +1,5 @@
-//! Records set aside: the first of them with place, reason and beginning, the rest as a number.
+//! The quarantine for malformed records. The first ones are stored with position, reason and
+//! excerpt, and the rest are counted.
 
 use crate::error::Error;
 use serde::{Deserialize, Serialize};
@@ -7,23 +8,22 @@ use threat::Text;
 use threat::event::Position;
 use threat::limits::{QUARANTINE_EXCERPT, QUARANTINE_KEPT};
 
-/// A record that became no event.
+/// A record that could not be parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quarantined {
-    /// Where it stood.
     pub position: Position,
-    /// What is wrong with it, for a person.
+    /// A human-readable reason.
     pub reason: Text,
-    /// Its beginning, up to [`QUARANTINE_EXCERPT`] bytes, with replacement characters.
+    /// The first [`QUARANTINE_EXCERPT_BYTES`] bytes, converted lossily to UTF-8.
     pub excerpt: Text,
 }
 
-/// The quarantine of one source, since the decoder was made.
+/// The records of one source that were quarantined since its decoder was created.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Quarantine {
-    /// The first [`QUARANTINE_KEPT`] records, in their order.
+    /// The first [`MAX_QUARANTINED_RECORDS`] records, in order.
     pub kept: Vec<Quarantined>,
-    /// Further ones, which are only counted.
+    /// The number of further records.
     pub turned_away: u64,
 }
 
@@ -41,7 +41,7 @@ impl Quarantine {
         });
     }
 
-    /// How many kept records each reason has.
+    /// Returns the number of stored records for each reason.
     pub fn reasons(&self) -> BTreeMap<&str, u64> {
         let mut counts = BTreeMap::new();
         for q in &self.kept {

@@ -1,4 +1,5 @@
-//! Reading one record: in the format of the records before it, else in whichever other takes it.
+//! Per-record format detection. A record is parsed in the format of its predecessor if possible,
+//! and otherwise in any other format that accepts it.
 
 use crate::decoder::Options;
 use crate::error::Error;
@@ -8,10 +9,11 @@ use crate::record::Parsed;
 use crate::wrapper::uncoloured;
 use threat::event::Position;
 
-/// Records that [`Format::sniff`] looks at before it gives up: banners and comments come first.
+/// The number of records that [`Format::sniff`] inspects, because banners and comments may come
+/// first.
 const SNIFFED_RECORDS: usize = 32;
 
-/// A record without its carriage return, and the first of a source without its byte order mark.
+/// Strips a trailing carriage return, and the byte order mark at the start of a source.
 pub(crate) fn content(record: &[u8], position: Position) -> &[u8] {
     let record = record.strip_suffix(b"\r").unwrap_or(record);
     if position.offset == 0 {
@@ -21,8 +23,8 @@ pub(crate) fn content(record: &[u8], position: Position) -> &[u8] {
     }
 }
 
-/// What stands between records: blank lines, the brackets of an array, and the member that holds it
-/// (`{"Records":[`).
+/// Returns whether `record` is only filler between records: a blank line, an array bracket, or an
+/// array wrapper such as `{"Records":[`.
 fn is_blank(record: &[u8]) -> bool {
     match record.trim_ascii() {
         b"" | b"[" | b"]" | b"]," | b"]}" | b"}" => true,
@@ -31,21 +33,22 @@ fn is_blank(record: &[u8]) -> bool {
     }
 }
 
-/// Reads a record in the current format; else in whichever other takes it, which then is the
-/// current.
+/// Parses a record in the current format, or else in the first other format that accepts it, which
+/// becomes the current one.
 pub(crate) fn read(
     record: &[u8],
     format: &mut Option<Format>,
     reading: &mut Reading<'_>,
 ) -> Result<Parsed, Error> {
     if record.first() == Some(&b'\x1b') {
-        // coloured for a terminal; what is left begins with something else
+        // Strip terminal colors. The result cannot start with an escape, so this recurses only
+        // once.
         let text = String::from_utf8_lossy(record);
         let plain = uncoloured(&text);
         let plain = plain.trim_start_matches('\x1b');
         return read(plain.as_bytes(), format, reading);
     }
-    // the usual record begins with none of these: no need to look further
+    // Fast path: a typical record starts with none of these bytes.
     let opens = record.first().is_none_or(|b| b.is_ascii_whitespace() || matches!(b, b'[' | b']'));
     if (opens || matches!(record.last(), Some(b'[' | b'}')) && record.len() <= 64)
         && is_blank(record)
@@ -72,7 +75,7 @@ pub(crate) fn read(
                 *format = Some(other);
                 return Ok(parsed);
             }
-            // the reason of whoever takes it for its own says most
+            // The first format that recognizes the record gives the most useful reason.
             Err(error) if !claimed => {
                 claimed = true;
                 reason = error;
@@ -80,19 +83,19 @@ pub(crate) fn read(
             Err(_) => {}
         }
     }
-    // broken JSON among lines of another format is best called that
+    // Report malformed JSON as such, even among lines of another format.
     if !claimed && (format.is_none() || record.starts_with(b"{")) {
         reason = unknown(record);
     }
     comment_or(record, reason)
 }
 
-/// Lines with `#` are comments wherever nothing reads them.
+/// Treats an unparsed line that starts with `#` as a comment.
 fn comment_or(record: &[u8], reason: Error) -> Result<Parsed, Error> {
     if record.starts_with(b"#") { Ok(Parsed::Comment) } else { Err(reason) }
 }
 
-/// Why nothing reads it.
+/// Returns the reason why no format accepts `record`.
 fn unknown(record: &[u8]) -> Error {
     match std::str::from_utf8(record) {
         Err(e) => Error::Utf8(e.valid_up_to()),
@@ -103,7 +106,7 @@ fn unknown(record: &[u8]) -> Error {
     }
 }
 
-/// The format of the first record that one of them knows.
+/// Returns the format of the first recognized record.
 pub(crate) fn sniff(beginning: &[u8]) -> Option<Format> {
     let options = Options::default();
     let headers = Headers::default();

@@ -1,6 +1,7 @@
-//! An event in the making: typed places are filled one by one, the rest goes to `extra`.
+//! The event builder shared by all formats. Typed slots are filled one at a time, and the remaining
+//! fields go to `extra`.
 //!
-//! Shared by all formats. What a field means is decided by the format (or by `zeek`), not here.
+//! The meaning of each field is up to the format, or to `zeek`.
 
 use crate::error::Error;
 use crate::json::{Fields, Json};
@@ -8,21 +9,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use threat::event::{Body, Endpoint, Event, Origin, Value};
 use threat::{Host, Text, Timestamp};
 
-/// Bytes of a name that is kept in a typed place: of a host, an account, a log. Real ones have a
-/// quarter of that, and whoever chooses a longer one must not fill what keeps many of them. The raw
-/// record has all of it.
+/// The maximum size of a host, account or log name in a typed slot.
+///
+/// Real names are at most a quarter of this, and an attacker must not be able to fill state tables
+/// with long ones. The raw record has the full name.
 const NAME_BYTES: usize = 1_024;
 
-/// What a format made of a record.
+/// The result of parsing one record.
 #[derive(Debug)]
 pub(crate) enum Parsed {
-    /// An event, and how many of its fields found a typed place.
+    /// An event and its number of typed fields.
     Event(Box<Event>, u32),
     /// A header, comment or blank line.
     Comment,
 }
 
-/// An event in the making.
+/// An event under construction.
 #[derive(Debug)]
 pub(crate) struct Draft {
     pub(crate) time: Option<Timestamp>,
@@ -36,7 +38,7 @@ pub(crate) struct Draft {
     pub(crate) detailed_label: Option<Text>,
     pub(crate) body: Body,
     pub(crate) extra: Vec<(Text, Value)>,
-    /// Fields that found a typed place.
+    /// The number of fields mapped to a typed slot.
     pub(crate) typed: u32,
 }
 
@@ -58,12 +60,12 @@ impl Draft {
         }
     }
 
-    /// Keeps a field that has no typed place.
+    /// Adds an untyped field.
     pub(crate) fn keep(&mut self, name: &str, value: Json<'_>) {
         self.extra.push((Text::from(name), value.value()));
     }
 
-    /// Keeps all of them.
+    /// Adds all `fields` as untyped fields.
     pub(crate) fn keep_all(&mut self, fields: Fields<'_>) {
         self.extra.reserve_exact(fields.len());
         for (name, value) in fields {
@@ -71,8 +73,8 @@ impl Draft {
         }
     }
 
-    /// The event. Of equal names in `extra` the last value stays; a port without its host goes
-    /// there.
+    /// Builds the event. For duplicate names in `extra`, the last value wins. A port without a host
+    /// is moved to `extra`.
     pub(crate) fn finish(mut self, product: &str, service: &str) -> Result<Parsed, Error> {
         let time = self.time.ok_or(Error::NoTime)?;
         let src = endpoint(&mut self.extra, self.src_host, self.src_port, "src_port");
@@ -107,13 +109,13 @@ fn endpoint(
     }
 }
 
-/// What there is room for of a name.
+/// Truncates a name to [`MAX_NAME_BYTES`].
 fn short(mut name: Text) -> Text {
     name.truncate(name.floor_char_boundary(NAME_BYTES));
     name
 }
 
-/// Ground truth as `label/detail`, or whichever of the two says something.
+/// Combines the ground truth into `label/detail`, or returns the part that is present.
 fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
     let says = |t: &Text| !matches!(t.as_str(), "" | "-" | "(empty)");
     match (label.filter(says), detailed.filter(says)) {
@@ -122,9 +124,10 @@ fn label(label: Option<Text>, detailed: Option<Text>) -> Option<Text> {
     }
 }
 
-/// Leaves the last of equal names, at the place of the first. A name is compared with those before
-/// it when one of them is like it in length and ends; many are looked up, so that a hostile record
-/// costs no more than its length.
+/// Removes duplicate names, retaining the last value at the first position.
+///
+/// For few fields, a cheap hash of the length and end bytes avoids most comparisons. For many, a
+/// set prevents quadratic time on hostile records.
 fn drop_repeated(extra: &mut Vec<(Text, Value)>) {
     const FEW: usize = 64;
     let distinct = if extra.len() <= FEW {

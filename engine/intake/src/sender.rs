@@ -1,4 +1,4 @@
-//! Decoder state that belongs to a sender, and outlives each of its requests.
+//! Decoder state that persists across the requests of one sender.
 
 use crate::formats::Headers;
 use crate::formats::zeek_tsv::Layouts;

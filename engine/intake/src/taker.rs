@@ -1,14 +1,14 @@
-//! A record's members, taken out one by one by dotted name; what is left is kept untyped.
+//! Extracts a record's members by dotted name. The remaining members become untyped fields.
 
 use crate::error::Error;
 use crate::json::{self, Fields, Json};
 use threat::{Host, Text};
 
-/// Members of a record, with objects inside as dotted names.
+/// The flattened members of a record that have not been extracted yet.
 #[derive(Debug, Default)]
 pub(crate) struct Taker<'a> {
     pub(crate) fields: Fields<'a>,
-    /// Members taken so far.
+    /// The number of members extracted.
     pub(crate) taken: u32,
 }
 
@@ -17,7 +17,7 @@ impl<'a> Taker<'a> {
         Self { fields: json::flatten(fields), taken: 0 }
     }
 
-    /// Takes a member; of equal names the last.
+    /// Removes and returns the last member named `name`.
     pub(crate) fn take(&mut self, name: &str) -> Option<Json<'a>> {
         let index = self.fields.iter().rposition(|(n, _)| n == name)?;
         self.taken += 1;
@@ -48,7 +48,8 @@ impl<'a> Taker<'a> {
         self.text(name).map(|t| Host::parse(&t))
     }
 
-    /// A look without taking: for values that are mapped but say more than the mapping keeps.
+    /// Returns a member without removing it, for values that carry more information than their
+    /// typed mapping.
     pub(crate) fn peek(&self, name: &str) -> Option<&Json<'a>> {
         json::get(&self.fields, name)
     }

@@ -1,15 +1,16 @@
-//! How much an event takes, in memory and on its way to another node. That is no matter of its
-//! record's length: a few kilobytes of JSON may be kept as a megabyte, since each member has the
-//! names of the objects around it.
+//! Estimates an event's size in memory and on the wire.
+//!
+//! The record's length is not a usable estimate. A few kilobytes of JSON can expand to a megabyte,
+//! because each flattened member repeats the names of its enclosing objects.
 
 use threat::event::{Endpoint, Host, Value};
 use threat::{Body, Event, Text};
 
-/// Bytes of a number, or of what stands before a text or a list, and before its name.
+/// The overhead of one value: a number, or the length prefixes of a string or list and of its name.
 const HEAD: usize = 14;
 
-/// Bytes of an event's raw record and of all texts and untyped values in it: what it takes as a
-/// message, but for some hundred bytes at most.
+/// Returns the size in bytes of an event's raw record, strings and untyped values. The encoded
+/// event is at most a few hundred bytes larger.
 pub fn weight(event: &Event) -> usize {
     let Event { origin, src, dst, user, uid, label, body, extra, raw, .. } = event;
     let host = |side: &Option<Endpoint>| match side {
@@ -62,7 +63,7 @@ mod tests {
     use crate::{Decoder, Options};
     use threat::{SourceId, codec};
 
-    /// Events of all that can be read of some bytes, and why records were set aside.
+    /// Returns the events of `log` and the reasons for any quarantined records.
     fn read(log: &[u8]) -> (Vec<Event>, Vec<String>) {
         let mut decoder = Decoder::new(SourceId(0), Options::default());
         decoder.push(log);

@@ -1,8 +1,9 @@
-//! Records inside of others: what containers, shippers, journals and search exports put around a
-//! line of a log.
+//! Unwraps the envelopes that containers, shippers, journals and search exports put around log
+//! records.
 //!
-//! A wrapper is opened before a format is chosen for what it holds. Its time, host and program
-//! serve where the inner record has none. What nobody knows inside stays an event of the wrapper.
+//! An envelope is opened before a format is chosen for its content. It supplies the time, host and
+//! program if the inner record lacks them. If no format recognizes the content, the envelope itself
+//! becomes the event.
 
 use crate::formats::{Format, Reading, read_members, syslog};
 use crate::json::{self, Fields, Json};
@@ -10,11 +11,11 @@ use crate::record::Parsed;
 use std::borrow::Cow;
 use threat::{Text, Timestamp};
 
-/// Wrappers around a record, at most. A container's line with a shipper's record of a relayed
-/// syslog line has three.
+/// The maximum number of nested envelopes. A relayed syslog line in a shipper's record in a
+/// container log has three.
 const DEPTH: u8 = 4;
 
-/// What the wrappers around a record say of it, the innermost one first.
+/// The metadata from the envelopes around a record. Inner envelopes take precedence.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Around {
     pub(crate) depth: u8,
@@ -25,8 +26,8 @@ pub(crate) struct Around {
 }
 
 impl Around {
-    /// One wrapper more; what it does not say is known from those around it. `None` beyond
-    /// [`DEPTH`].
+    /// Nests this envelope in `outer`, inheriting any missing metadata. Returns `None` beyond
+    /// [`MAX_DEPTH`].
     pub(crate) fn within(self, outer: &Self) -> Option<Self> {
         let depth = outer.depth + 1;
         (depth <= DEPTH).then(|| Self {
@@ -38,7 +39,7 @@ impl Around {
         })
     }
 
-    /// Gives members a time and a host where they have none.
+    /// Adds the envelope's time and host to `fields` if they lack them.
     fn lend<'a>(&'a self, fields: &mut Fields<'a>) {
         const TIMED: [&str; 9] = [
             "timestamp",
@@ -63,7 +64,7 @@ impl Around {
     }
 }
 
-/// Members that hold a whole record as text, the most telling first.
+/// The members that may hold a whole record as text, most specific first.
 const TEXTS: [&str; 9] = [
     "event.original",
     "_raw",
@@ -76,8 +77,8 @@ const TEXTS: [&str; 9] = [
     "event",
 ];
 
-/// Members that hold a whole record as an object, each with a neighbour that tells it from a
-/// member of the same name in somebody's record.
+/// The members that may hold a whole record as an object, each with a sibling that distinguishes an
+/// envelope from an ordinary record.
 const OBJECTS: [(&str, &str); 5] = [
     ("result", "preview"),
     ("result", "lastrow"),
@@ -116,7 +117,8 @@ const PROGRAMS: [&str; 9] = [
 ];
 const PIDS: [&str; 4] = ["_PID", "SYSLOG_PID", "process.pid", "pid"];
 
-/// Reads the record that these members are wrapped around, if they are and something knows it.
+/// Parses the record inside `fields`, if they are an envelope and some format recognizes the
+/// content.
 pub(crate) fn open(fields: &Fields<'_>, reading: &mut Reading<'_>) -> Option<Parsed> {
     let found = |names: &[&str]| names.iter().find_map(|name| at(fields, name)?.text());
     let offset = reading.options.utc_offset_seconds;
@@ -139,7 +141,7 @@ pub(crate) fn open(fields: &Fields<'_>, reading: &mut Reading<'_>) -> Option<Par
     for name in TEXTS {
         let text = match at(fields, name) {
             Some(Json::Text(text)) => Cow::Borrowed(text.as_ref()),
-            // a journal writes what is no UTF-8 as a list of bytes
+            // The journal writes non-UTF-8 messages as byte arrays.
             Some(Json::List(bytes)) if name == "MESSAGE" => Cow::Owned(lossy(bytes)),
             _ => continue,
         };
@@ -157,7 +159,7 @@ fn lossy(bytes: &[Json<'_>]) -> String {
     String::from_utf8_lossy(&bytes.iter().filter_map(byte).collect::<Vec<u8>>()).into_owned()
 }
 
-/// The member of that dotted name, as one name or as objects inside of each other.
+/// Looks up a dotted name, either as one key or as a path through nested objects.
 fn at<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     json::get(fields, name).or_else(|| {
         let (outer, inner) = name.split_once('.')?;
@@ -168,7 +170,7 @@ fn at<'f, 'a>(fields: &'f Fields<'a>, name: &str) -> Option<&'f Json<'a>> {
     })
 }
 
-/// Reads the text in a wrapper; `None` when nothing knows it.
+/// Parses the text inside an envelope. Returns `None` if no format recognizes it.
 pub(crate) fn read(text: &str, around: Around, reading: &mut Reading<'_>) -> Option<Parsed> {
     let text = uncoloured(text.trim_end());
     let json = text.strip_prefix("@cee:").unwrap_or(&text).trim_start();
@@ -197,7 +199,7 @@ fn members(fields: Fields<'_>, around: Around, reading: &mut Reading<'_>) -> Opt
     parsed.ok()
 }
 
-/// A text without the escape sequences that colour it on a terminal.
+/// Removes ANSI color escape sequences.
 pub(crate) fn uncoloured(text: &str) -> Cow<'_, str> {
     if !text.contains("\x1b[") {
         return Cow::Borrowed(text);
@@ -205,7 +207,7 @@ pub(crate) fn uncoloured(text: &str) -> Cow<'_, str> {
     let mut parts = text.split("\x1b[");
     let mut plain = parts.next().unwrap_or_default().to_owned();
     for part in parts {
-        // parameters, and the letter that ends them
+        // Skip the parameters and the final letter.
         let letter = part.trim_start_matches(|c| matches!(c, '0'..='9' | ';' | ':' | '?'));
         plain.push_str(letter.strip_prefix(|c: char| c.is_ascii_alphabetic()).unwrap_or(letter));
     }

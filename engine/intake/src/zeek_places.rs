@@ -1,11 +1,10 @@
-//! Names of Zeek's fields: from (log, field name) to a typed place, and the classic conn columns.
+//! Maps Zeek field names to typed slots, and defines the classic conn columns.
 //!
-//! Looking a name up is apart from filling its place, so that a table does it once per header.
+//! The lookup is separate from the assignment, so that a table does it once per header.
 
 use crate::zeek::Log;
 
-/// Where a field goes. Which body the names belong to follows from the log that they were found
-/// for.
+/// The typed event field that a log field fills. The log type determines which body it belongs to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[rustfmt::skip]
 pub(crate) enum Place {
@@ -30,7 +29,7 @@ pub(crate) enum Place {
 }
 
 impl Place {
-    /// Whether a connection has a whole number there.
+    /// Returns whether the slot holds an integer of a connection.
     pub(crate) const fn is_whole(self) -> bool {
         matches!(
             self,
@@ -47,7 +46,7 @@ impl Place {
     }
 }
 
-/// The place of a log's field.
+/// Returns the slot for a field of `log`.
 pub(crate) fn place(log: Log, name: &str) -> Place {
     match name {
         "ts" => return Place::Time,
@@ -87,7 +86,7 @@ pub(crate) fn place(log: Log, name: &str) -> Place {
     }
 }
 
-/// The place of `id.orig_h` and its like, with whatever `Log::default_scope_sep` puts between.
+/// Returns the slot for `id.orig_h` and its siblings, with any `Log::default_scope_sep`.
 fn end(name: &str) -> Option<Place> {
     let [b'i', b'd', b'.' | b'_' | b'-' | b':' | b'/', rest @ ..] = name.as_bytes() else {
         return None;
@@ -158,8 +157,8 @@ fn other_place(log: Log, name: &str) -> Place {
     }
 }
 
-/// Columns that Zeek's conn log has had since 2.5, in their order: for files whose header is lost.
-/// The last one came with 7.1.
+/// The columns of Zeek's conn log since 2.5, for files without a header. Zeek 7.1 added the last
+/// one.
 pub(crate) const CLASSIC_CONN: [(&str, &str); 22] = [
     ("ts", "time"),
     ("uid", "string"),

@@ -1,5 +1,5 @@
-//! One cycle of learning: for each class of events new models are tuned, trained and tried. Those
-//! that prove better make a bundle with the others as they are.
+//! One retraining cycle. For each event class, new models are tuned, trained and compared with the
+//! current ones. The new bundle contains the models that prove better and retains the rest.
 
 use crate::preparing::{Recipe, Suspects, benign, examples, parted};
 use crate::recent::{Recent, Row, block};
@@ -13,73 +13,75 @@ use serde::{Deserialize, Serialize};
 use threat::entropy::Rng;
 use threat::{Classification, EventClass, Label};
 
-/// Rows that models learn from: most of a week's, so that a recipe has a choice.
+/// Maximum number of training rows. This is most of a week's sample, which leaves the sampling
+/// recipe some choice.
 const ROWS: usize = 20_000;
 
-/// Rows that a trial of the tuner learns from: ten cost as much as the training.
+/// Training rows per tuner trial. Ten trials cost as much as the final training.
 const TUNING_ROWS: usize = 2_000;
 
-/// Of so many rows one at most is the example of a false positive, the latest first.
+/// At most one training row in this many is a labelled false positive. The latest examples are
+/// preferred.
 const LABELLED: usize = 50;
 
-/// What the bundles of cycles say that they were made from, before the cycle's number.
+/// Prefix of the origin of a retrained bundle. The cycle number follows it.
 pub const ORIGIN: &str = "learning cycle";
 
-/// Why a cycle has no outcome.
+/// An error that aborts a cycle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Whoever runs it said so.
+    /// The caller cancelled the cycle.
     #[error("it was called off")]
     CalledOff,
-    /// The models do not make a bundle.
+    /// The models do not form a valid bundle.
     #[error(transparent)]
     Bundle(#[from] detection::bundle::Error),
 }
 
-/// What came of it for one class.
+/// The outcome of a cycle for one event class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Tried {
-    /// Which.
     pub class: EventClass,
-    /// Rows that were learnt.
+    /// Number of training rows.
     pub rows: usize,
-    /// Those of them that are examples of false positives.
+    /// Training rows that are labelled false positives.
     pub labelled: usize,
-    /// Rows that were left out for being near a finding.
+    /// Rows excluded as suspected attacks.
     pub suspected: usize,
-    /// How rows were drawn.
+    /// The sampling recipe.
     pub recipe: Recipe,
-    /// What the trial showed.
+    /// The measurements from the trial.
     pub evidence: Evidence,
-    /// What follows.
+    /// The decision based on the evidence.
     pub ruling: Ruling,
 }
 
-/// All that a cycle goes by. The same gives the same bytes.
+/// The inputs of a cycle. Equal inputs produce byte-identical output.
 pub struct Cycle<'a> {
-    /// Its number, which is its seed.
+    /// Cycle number, also used as the seed.
     pub number: u64,
-    /// The rows.
     pub recent: &'a Recent,
-    /// Which of them may be attacks.
+    /// Entities and periods that may contain attacks.
     pub suspects: &'a Suspects,
-    /// What analysts said.
+    /// Analyst labels.
     pub labels: &'a [Label],
-    /// The bundle in use, without what labels laid over it.
+    /// The active bundle, without label-based overlays.
     pub old: Option<&'a Bundle>,
-    /// How many false verdicts are accepted.
+    /// The false positive budget.
     pub budget: Budget,
-    /// Trials of the tuner for each class.
+    /// Tuner trials per class.
     pub trials: usize,
 }
 
 impl Cycle<'_> {
-    /// What came of each class that has enough rows, and a bundle if any is better. `go_on` is told
-    /// what comes next before each piece of work; it may take its time, and may say no.
+    /// Returns the outcome for each class with enough rows, and a new bundle if any class improved.
+    ///
+    /// `proceed` is called with a description before each unit of work. It may block to throttle
+    /// the cycle, or return `false` to cancel it.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Returns an [`Error`] if the cycle is cancelled or the bundle is invalid.
     pub fn run(
         &self,
         go_on: &mut dyn FnMut(&str) -> bool,
@@ -115,7 +117,8 @@ impl Cycle<'_> {
         Ok((all, bundle))
     }
 
-    /// The tuner has later rows of its own: those of the trial must not choose what they judge.
+    /// Tunes the sampling recipe on its own validation split, so that the trial rows cannot
+    /// influence the models that they evaluate.
     fn tune(
         &self,
         class: EventClass,
@@ -128,14 +131,15 @@ impl Cycle<'_> {
             let models = train_class(class, &drawn, None, seed)?;
             Some(share(&caught(Some(&models), &block(class, later)?, &self.budget, seed)))
         };
-        // While all rows are learnt, each recipe draws the same.
+        // If all rows fit, every recipe draws the same sample.
         let trials = if rows.len() > ROWS { self.trials } else { 0 };
         let doing = format!("tuning on {} events", class.name());
         let trial = |point| go_on(&doing).then(|| result(point).unwrap_or_default());
         maximise(Recipe::USUAL, trials, seed, trial).map(Recipe::at)
     }
 
-    /// New models, with how many rows they learnt and how many of those are of labels.
+    /// Trains new models. Also returns the number of training rows and the number of those that
+    /// came from labels.
     fn train(
         &self,
         class: EventClass,
@@ -147,15 +151,15 @@ impl Cycle<'_> {
         let wrong =
             self.labels.iter().filter(|it| it.classification == Classification::FalsePositive);
         let mut labelled: Vec<Row> = wrong.flat_map(|label| examples(label, class)).collect();
-        // Later ones are for the trial, and for the next cycle.
+        // Later examples are reserved for the trial and the next cycle.
         labelled.retain(|row| row.time <= window.1);
         labelled.sort_by_key(|row| std::cmp::Reverse(row.time));
         labelled.truncate(drawn.len() / LABELLED);
-        // Spread out, so that calibration holds out its share of them and not all.
+        // Insert at random positions, so that the calibration holdout gets a proportional share.
         let mut rng = Rng::fork(self.number, "labelled");
         labelled.iter().for_each(|row| drawn.insert(rng.below(drawn.len()), row));
         let models = train_class(class, &block(class, &drawn)?, None, self.number)?;
-        // A budget by the day goes by the events that the rows stand for.
+        // A daily budget depends on the number of events that the sample represents.
         let rows = self.recent.events(class, window.1);
         Some((ClassModels { rows, window, ..models }, drawn.len(), labelled.len()))
     }

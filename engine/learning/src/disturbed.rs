@@ -1,9 +1,9 @@
-//! What each voter counts in a ranking, without a single attack: how well it tells benign rows with
-//! some of their values exchanged from benign rows as they are.
+//! Weights detectors without attack data, by how well each separates perturbed benign rows from
+//! unmodified ones.
 //!
-//! Exchanged values are each ordinary, but do not go together; a detector that does not notice them
-//! would not notice much else. Which rows are held out, and what is done with the weights, is
-//! elsewhere.
+//! A perturbed row has some of its values swapped with those of other rows. Each value is ordinary,
+//! but the combination is not, and a detector that misses this is unlikely to detect much else. The
+//! caller selects the holdout rows and applies the weights.
 
 use crate::evaluation::metrics::Summary;
 use detection::block::Block;
@@ -11,14 +11,14 @@ use detection::detector::{Model, RowScore};
 use std::sync::Arc;
 use threat::entropy::Rng;
 
-/// Part of a row's values that are exchanged (see the study of detectors).
+/// Fraction of a row's values that are swapped (see the detector study).
 const EXCHANGED: f64 = 0.3;
 
-/// Rows disturbed at most: the weight then moves in its third digit.
+/// Maximum number of perturbed rows. At this size, the weight varies only in its third digit.
 const ROWS: usize = 4_096;
 
-/// The block's rows, at most [`ROWS`] of them evenly, each with some of its values, kinds and its
-/// token taken from other rows.
+/// Selects up to [`MAX_ROWS`] evenly spaced rows and replaces some of their numeric values,
+/// categories and tokens with those of other rows.
 pub fn disturb(block: &Block, seed: u64) -> Block {
     let step = block.len().div_ceil(ROWS).max(1);
     let rows: Vec<usize> = (0..block.len()).step_by(step).collect();
@@ -43,8 +43,8 @@ pub fn disturb(block: &Block, seed: u64) -> Block {
     out
 }
 
-/// (2·AUC − 1)² of a model between disturbed and undisturbed rows; 0 for one that is no better than
-/// chance, or that fails.
+/// Returns (2·AUC − 1)² for separating perturbed from benign rows, or 0 if the model fails or is no
+/// better than chance.
 pub fn weight(model: &Arc<dyn Model>, benign: &Block, disturbed: &Block) -> f32 {
     let scored = |block: &Block| -> Option<Vec<f32>> {
         let mut out = Vec::new();

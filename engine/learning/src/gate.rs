@@ -1,57 +1,58 @@
-//! Whether one thing is better than another, by evidence that may be looked at at any time.
+//! An anytime-valid test for paired comparisons.
 //!
-//! Bets are placed on the differences of pairs. If their mean is not above zero, the wealth ever
-//! reaches `x` with a chance of at most `1/x` (an e-process, by Ville's inequality). That needs
-//! pairs that are independent, and the events of a burst are not: all that one entity does in one
-//! hour is one pair.
+//! The test bets on paired differences. If their mean is not positive, the wealth ever reaches `x`
+//! with probability at most `1/x` (an e-process, by Ville's inequality). This requires independent
+//! pairs, but the events in a burst are correlated, so all events of one entity in one hour form a
+//! single pair.
 
 use std::collections::BTreeMap;
 use threat::{EntityId, Timestamp};
 
-/// Wealth that counts as proof: wrong once in twenty times at most.
+/// The e-value that counts as significant, for an error rate of at most 5%.
 pub const PROOF: f64 = 20.0;
 
-/// Shares of the wealth that are staked: small ones win by small differences, large ones soon.
+/// Fractions of the wealth that are staked. Small stakes detect small differences, and large ones
+/// decide quickly.
 const STAKES: [f64; 5] = [0.05, 0.1, 0.2, 0.4, 0.8];
 
-/// Logarithm of the greatest wealth that is told: more proves no more, and it stays a number.
+/// Cap on the reported log wealth. More adds no useful evidence and could overflow.
 const LOG_MOST: f64 = 20.0;
 
-/// Bets that differences are above zero.
+/// An e-process that bets on positive differences.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Bet([f64; STAKES.len()]);
 
 impl Bet {
-    /// Takes the difference of a pair, from −1 to 1.
+    /// Adds one paired difference, clamped to −1..=1.
     pub fn add(&mut self, difference: f64) {
         for (log, stake) in self.0.iter_mut().zip(STAKES) {
             *log += (stake * difference.clamp(-1.0, 1.0)).ln_1p();
         }
     }
 
-    /// The wealth, which began at 1.
+    /// Returns the wealth (the e-value), which starts at 1.
     pub fn wealth(&self) -> f64 {
         self.0.iter().map(|log| log.min(LOG_MOST).exp()).sum::<f64>() / STAKES.len() as f64
     }
 }
 
-/// Differences of events, as means over each entity and hour.
+/// Per-event differences, averaged by entity and hour.
 #[derive(Clone, Debug, Default)]
 pub struct Pairs(BTreeMap<(i64, EntityId), (f64, f64)>);
 
 impl Pairs {
-    /// Takes the difference at one event.
+    /// Adds the difference for one event.
     pub fn add(&mut self, entity: EntityId, time: Timestamp, difference: f64) {
         let (sum, count) = self.0.entry((time.hour(), entity)).or_default();
         (*sum, *count) = (*sum + difference, *count + 1.0);
     }
 
-    /// The evidence that their mean is above a value.
+    /// Returns the e-value for the mean being above `value`.
     pub fn above(&self, value: f64) -> f64 {
         self.wealth(|difference| (difference - value) / (1.0 + value.abs()))
     }
 
-    /// The evidence that it is below one.
+    /// Returns the e-value for the mean being below `value`.
     pub fn below(&self, value: f64) -> f64 {
         self.wealth(|difference| (value - difference) / (1.0 + value.abs()))
     }
@@ -68,7 +69,8 @@ mod tests {
     use super::*;
     use threat::entropy::Rng;
 
-    /// Of 1,000 runs that look after each of 5,000 pairs: when those found proof that did.
+    /// Simulates 1,000 runs of 5,000 pairs, testing after each pair. Returns the sorted stopping
+    /// times of the runs that reached significance.
     fn proofs(wins: f64) -> Vec<usize> {
         let run = |seed| {
             let (mut rng, mut bet) = (Rng::new(seed), Bet::default());

@@ -1,5 +1,5 @@
-//! What can be said of models in use: how far events have drifted from them, which features their
-//! scores rest on, and how they do on what analysts labelled.
+//! Monitoring of deployed models: data drift, feature importance and performance on labelled
+//! findings.
 
 use crate::evaluation::metrics::Confusion;
 use crate::gate::{PROOF, Pairs};
@@ -14,44 +14,43 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use threat::{Classification, EventClass, Label};
 
-/// The share of unusual rows from which events have drifted. One in a hundred is as it should be,
-/// and nights and weekends make a few times that.
+/// The fraction of unusual rows above which events have drifted. The nominal rate is 1%, and nights
+/// and weekends reach a few times that.
 const DRIFTED: f64 = 0.05;
 
-/// The highest scores that features are weighed by.
+/// Number of top-scoring rows used to compute feature importance.
 const EXPLAINED: usize = 200;
 
-/// What is seen of one class.
+/// Drift and feature importance for one event class.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Insight {
-    /// Which.
     pub class: EventClass,
-    /// The latest rows, which it is seen in.
+    /// Number of recent rows examined.
     pub rows: usize,
-    /// The share of them that scores as one in a hundred should.
+    /// Fraction of those rows that exceed the 99th-percentile score.
     pub unusual: f32,
-    /// That is proven to be far too many.
+    /// Whether that fraction is significantly above the drift threshold.
     pub drifted: bool,
-    /// The most important first.
+    /// Features, most important first.
     pub features: Vec<Feature>,
 }
 
-/// What is seen of one feature.
+/// The importance and drift of one feature.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Feature {
-    /// Its name.
     pub name: String,
-    /// Its share in what raises the highest scores; all add up to 1.
+    /// Share of the positive contributions to the highest scores. The shares sum to 1.
     pub importance: f32,
-    /// Kolmogorov and Smirnov's distance between the latest rows and the earlier ones, 0 to 1.
+    /// Kolmogorov-Smirnov distance between the recent and the earlier rows, from 0 to 1.
     pub distance: f32,
-    /// Its p-value with each entity as one observation, after Benjamini and Hochberg's correction.
+    /// The p-value of the distance, counting each entity as one observation, after
+    /// Benjamini-Hochberg correction.
     pub p_value: f32,
 }
 
-/// What is seen of each class that has models and rows.
+/// Returns the insights for each class that has models and rows.
 pub fn insights(bundle: &Bundle, recent: &Recent, budget: &Budget) -> Vec<Insight> {
     let one = |(&class, models): (&EventClass, &ClassModels)| {
         let rows = recent.rows(class, false);
@@ -122,18 +121,19 @@ fn distance(mut sides: [Vec<f32>; 2]) -> f32 {
         .fold(0.0, f32::max)
 }
 
-/// How many of some labelled findings the models raise.
+/// The fraction of labelled findings that the models flag.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Raised {
-    /// So many.
+    /// Findings flagged.
     pub raised: usize,
-    /// Of so many.
+    /// Findings evaluated.
     pub of: usize,
-    /// The 95% interval of that share.
+    /// The 95% confidence interval of the fraction.
     pub interval: (f64, f64),
 }
 
-/// How models without rules do on findings with this label that are later than all they learnt.
+/// Returns the rate at which the models, without rules, flag findings with the given
+/// classification. Only examples newer than the training data count.
 pub fn raised(bundle: &Bundle, labels: &[Label], said: Classification, budget: &Budget) -> Raised {
     let raises = |label: &Label| {
         let classes = bundle.classes.iter().filter_map(|(&class, models)| {

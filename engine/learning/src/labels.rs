@@ -1,12 +1,11 @@
-//! What labels are worth: how much better attacks are found with a labelled detector that was not
-//! taught them.
+//! Supervised training: trains the labelled detector and sets its ensemble weight by
+//! cross-validation.
 //!
-//! Labels of one place often say little about another, and of one kind of attack about the next. So
-//! attacks are held out by what they have in common: by entity where rows have one, by name where
-//! there are several, and by rows. The labelled detector gets the share in the answer with which
-//! most held-out attacks are found at the same rate of false alarms, which is none where labels do
-//! not hold, and little where the voters see the attacks by themselves. Test data has no part in
-//! it.
+//! Labels from one site or attack type often fail to generalize to another. Attacks are therefore
+//! held out in groups: by entity if rows have one, by label if there are several, and by row. The
+//! labelled detector gets the weight that detects the most held-out attacks at a fixed false
+//! positive rate. That weight is zero if the labels do not generalize, and small if the
+//! unsupervised detectors already detect the attacks. Test data is never used.
 
 use crate::evaluation::metrics::Summary;
 use detection::blend::Tails;
@@ -18,67 +17,65 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::DetectorKind;
 
-/// Attack rows from which labels are used, and that must be left to learn from when entities are
-/// held out: with fewer, nothing can be said about whether labels hold.
+/// Minimum number of attack rows for using labels, which must also remain after holding out
+/// entities. Fewer cannot show whether the labels generalize.
 pub const TAUGHT_ATTACKS: usize = 10;
 
-/// Parts into which groups of attacks are dealt.
+/// Number of cross-validation folds.
 const PARTS: usize = 3;
 
-/// Shares of the labelled detector that are tried, the smallest first: of equally good ones it
-/// wins.
+/// Candidate weights for the labelled detector, ascending so that the smallest wins a tie.
 const SHARES: [f32; 6] = [0.0, 0.2, 0.4, 0.6, 0.8, 1.0];
 
-/// An attack whose decisive tail is under this is one that the voters do not see: one benign row in
-/// twenty is as odd.
+/// The unsupervised detectors miss an attack if its decisive tail is below this value, which one
+/// benign row in twenty reaches.
 const SEEN_TAIL: f32 = 1.3;
 
-/// Labels may decide alone where the voters do not see this part of the attacks.
+/// Labels may decide alone once the unsupervised detectors miss this fraction of the attacks.
 const UNSEEN_PART: f32 = 0.3;
 
 /// Rows with their labels.
 #[derive(Clone, Debug)]
 pub struct Labelled {
-    /// The rows, in event order, not encoded.
+    /// The unencoded rows, in event order.
     pub block: Block,
-    /// Of each row 0 when it is benign, else the number of its label.
+    /// Per row, 0 if it is benign and otherwise its label number.
     pub labels: Vec<u16>,
 }
 
 impl Labelled {
-    /// Places of the benign rows, or of the attacks.
+    /// Returns the indices of the attack rows, or of the benign rows if `attack` is false.
     pub fn places(&self, attack: bool) -> Vec<usize> {
         (0..self.labels.len()).filter(|&r| (self.labels[r] > 0) == attack).collect()
     }
 }
 
-/// What the voters say of held-out benign rows and of all attacks, none of which they learnt from.
+/// Input for supervised training, with the unsupervised detectors' tails on rows that they were not
+/// trained on.
 pub struct Voted<'a> {
-    /// Benign rows to learn from.
+    /// Benign training rows.
     pub learn: &'a Block,
-    /// Benign rows held out.
+    /// Benign holdout rows.
     pub held: &'a Block,
-    /// The attacks.
     pub attacks: &'a Block,
-    /// Number of each attack's label.
+    /// Label number of each attack.
     pub names: &'a [u16],
-    /// What the voters say of the held-out benign rows.
+    /// Unsupervised tails of the holdout rows.
     pub of_held: &'a [Tails],
-    /// What they say of the attacks.
+    /// Unsupervised tails of the attacks.
     pub of_attacks: &'a [Tails],
 }
 
-/// A labelled detector with what it is worth.
+/// The calibration and weight of a labelled detector.
 pub struct Taught {
-    /// Calibrates its scores.
     pub calibrator: Calibrator,
-    /// Its share in the answer.
+    /// Weight in the ensemble.
     pub share: f32,
-    /// Its tails of the held-out benign rows.
+    /// The detector's tails on the benign holdout rows.
     pub of_held: Vec<Option<f32>>,
 }
 
-/// Trains the labelled detector of the catalogue on benign rows and attacks.
+/// Trains the catalogue's labelled detector on benign rows and attacks.
 pub fn train(benign: &Block, attacks: &Block, seed: u64) -> Option<Arc<dyn Model>> {
     let entry = CATALOGUE.iter().find(|e| e.kind == DetectorKind::Labelled)?;
     let Train::Labelled(train) = entry.train else { return None };
@@ -94,7 +91,7 @@ fn scores(model: &Arc<dyn Model>, block: &Block) -> Option<Vec<f32>> {
     out.into_iter().map(score).collect()
 }
 
-/// Learns from labels and measures what they are worth; `None` when there are too few.
+/// Trains on the labels and cross-validates their weight. Returns `None` if there are too few.
 pub fn teach(voted: &Voted<'_>, seed: u64) -> Option<Taught> {
     if voted.attacks.len() < TAUGHT_ATTACKS {
         return None;
@@ -107,20 +104,21 @@ pub fn teach(voted: &Voted<'_>, seed: u64) -> Option<Taught> {
     Some(Taught { calibrator, share, of_held })
 }
 
-/// The share that labels get at most. Held-out rows show what labels gain, but not what they cost
-/// when benign traffic changes, so they count only as far as the voters need them.
+/// Returns the maximum weight for labels. Holdout rows show the gain from labels but not their cost
+/// when benign traffic changes, so labels count only to the extent that the unsupervised detectors
+/// miss attacks.
 fn needed(attacks: &[Tails]) -> f32 {
     let unseen = attacks.iter().filter(|t| t.second().is_none_or(|tail| tail < SEEN_TAIL)).count();
     unseen as f32 / attacks.len() as f32 / UNSEEN_PART
 }
 
-/// The ways to deal the attacks into parts, each a part number for each attack.
+/// Returns the cross-validation schemes, each of which assigns a fold to every attack.
 fn schemes(voted: &Voted<'_>) -> Option<Vec<Vec<usize>>> {
     let entities = &voted.attacks.entity;
     let by_entity = groups(entities.iter().map(|e| e.0));
     let known = voted.learn.entity.iter().any(|e| *e != voted.learn.entity[0]);
     match by_entity.len() {
-        // Rows of several entities, of which only one attacks: nothing says that labels hold.
+        // Only one of several entities attacks, so generalization cannot be tested.
         1 if known => return None,
         n if n > 1 => {
             let parts = dealt(&by_entity, entities.len());
@@ -137,7 +135,7 @@ fn schemes(voted: &Voted<'_>) -> Option<Vec<Vec<usize>>> {
     Some(schemes)
 }
 
-/// Rows by what they have in common, the largest group first.
+/// Groups row indices by key, largest group first.
 fn groups(keys: impl Iterator<Item = u64>) -> Vec<Vec<usize>> {
     let mut by_key: BTreeMap<u64, Vec<usize>> = BTreeMap::new();
     keys.enumerate().for_each(|(row, key)| by_key.entry(key).or_default().push(row));
@@ -154,8 +152,8 @@ fn dealt(groups: &[Vec<usize>], rows: usize) -> Vec<usize> {
     parts
 }
 
-/// The share with which most attacks of parts that were not taught are found; `None` when a part
-/// leaves too few to learn from.
+/// Returns the weight that detects the most held-out attacks, or `None` if a fold leaves too few to
+/// train on.
 fn share(voted: &Voted<'_>, seed: u64) -> Option<f32> {
     let mut found = [0.0f64; SHARES.len()];
     for parts in schemes(voted)? {
@@ -188,8 +186,7 @@ fn share(voted: &Voted<'_>, seed: u64) -> Option<f32> {
     Some(SHARES[best])
 }
 
-/// Share of the attacks found at one percent of false alarms, and the area under the whole curve,
-/// in equal parts.
+/// Returns the sum of the AUC and the true positive rate at 1% false positives.
 fn quality(asked: &[(&Tails, Option<f32>)], benign: usize, share: f32) -> f64 {
     let decisive = |(tails, labelled): &(&Tails, Option<f32>)| {
         Tails { labelled: *labelled, ..(*tails).clone() }.decisive(share).unwrap_or(0.0)
@@ -208,7 +205,7 @@ mod tests {
     use threat::entropy::Rng;
     use threat::{EntityId, Timestamp};
 
-    /// Rows of two columns around `at`, of the given entity.
+    /// Generates two-column rows centred on `at` for the given entity.
     fn rows(count: usize, at: [f64; 2], entity: u64, rng: &mut Rng) -> Block {
         let numeric = (0..2).map(|i| Numeric {
             name: format!("n{i}"),
@@ -235,7 +232,8 @@ mod tests {
         }
     }
 
-    /// The share when voters see nothing and attacks of two entities lie at `first` and `second`.
+    /// Returns the label weight when the unsupervised detectors are blind and two entities attack
+    /// at `first` and `second`.
     fn share_of(first: [f64; 2], second: [f64; 2], count: usize) -> Option<f32> {
         let mut rng = Rng::new(5);
         let learn = rows(600, [0.0, 0.0], 1, &mut rng);
@@ -278,11 +276,11 @@ mod tests {
 
     #[test]
     fn labels_count_where_they_hold_and_only_there() {
-        // The second entity's attacks are like the first's.
+        // Both entities attack in the same way.
         assert!(share_of([6.0, 0.0], [6.0, 0.0], 150).unwrap() > 0.5);
-        // They are on the other side of the benign rows: what one teaches misleads about the other.
+        // The attacks lie on opposite sides of the benign rows, so each misleads about the other.
         assert_eq!(share_of([6.0, 0.0], [-6.0, 0.0], 150), Some(0.0));
-        // Too few are left to learn from when one entity is held out.
+        // Holding out one entity leaves too few training rows.
         assert_eq!(share_of([6.0, 0.0], [6.0, 0.0], 9), None);
         assert!(share_of([6.0, 0.0], [6.0, 0.0], 10).unwrap() > 0.0);
     }

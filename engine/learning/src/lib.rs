@@ -1,12 +1,14 @@
-//! Learning without I/O: which rows are kept to learn from, when a bundle is due, and how it is
-//! made.
+//! Model training and continuous retraining: samples the training rows, decides when a model bundle
+//! is due, and builds it.
 //!
-//! Models come from `detection`; here are samples, holdouts, calibration of each voter and of the
-//! vote, and the bundle. The same rows and seed give the same bytes.
+//! The detectors themselves live in the `detection` crate, and callers perform all I/O. This crate
+//! provides sampling, holdout sets, calibration of each detector and of the ensemble, and bundle
+//! assembly. The same rows and seed produce byte-identical bundles. Start with [`train`].
 //!
-//! Models that are in use go on learning in cycles: [`schedule`] says when, [`recent`] has the
-//! rows, [`preparing`] keeps attacks out of them, [`cycle`] tunes and trains, and a [`trial`] on
-//! later rows decides by the [`gate`] whether anything is replaced.
+//! Deployed models are retrained in cycles: [`schedule`] decides when, [`recent`] retains the rows,
+//! [`dataset`] excludes suspected attacks, and [`cycle`] tunes and trains. A [`trial`] on later
+//! rows then applies the statistical [`gate`] to decide whether the new models replace the current
+//! ones.
 
 pub mod cycle;
 mod disturbed;

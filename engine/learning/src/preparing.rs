@@ -1,5 +1,5 @@
-//! Which rows a cycle may learn from, and which it is tried on: nothing near a finding is taken for
-//! benign, no entity has much of a say, and models are tried on later rows than they learn.
+//! Selects the training and test rows for a cycle. Rows near a finding are never treated as benign,
+//! no entity may dominate the sample, and test rows are newer than training rows.
 
 use crate::recent::{DAY, DAY_ROWS, Recent, Row};
 use detection::features::schemas;
@@ -8,31 +8,31 @@ use std::collections::BTreeMap;
 use threat::entropy::Rng;
 use threat::{Classification, EntityId, EventClass, Label, Severity, Timestamp};
 
-/// No entity has more than one in so many rows, unless there are fewer entities.
+/// No entity may contribute more than one row in this many, unless there are fewer entities than
+/// this.
 const SAY: usize = 4;
 
-/// A finding, as far as learning cares.
+/// The properties of a finding that are relevant to training.
 #[derive(Clone, Copy, Debug)]
 pub struct Finding {
-    /// Whom it is about.
     pub entity: EntityId,
-    /// Its first and its last event.
+    /// Times of the first and the last event.
     pub seen: (Timestamp, Timestamp),
-    /// How severe it is.
     pub severity: Severity,
-    /// When it was closed, if it is.
+    /// The time at which the finding was closed, if it is.
     pub closed: Option<Timestamp>,
-    /// What analysts say.
+    /// The analyst's classification.
     pub label: Option<Classification>,
 }
 
-/// From when to when each entity may have been part of an attack.
+/// The periods in which each entity may have been involved in an attack.
 #[derive(Clone, Debug, Default)]
 pub struct Suspects(BTreeMap<EntityId, Vec<(Timestamp, Timestamp)>>);
 
 impl Suspects {
-    /// An attack begins before it is noticed and goes on when its repeats are no news any more: so
-    /// a day around a finding is left out, and all after a grave one until it was closed.
+    /// Excludes one day on each side of a finding, because attacks start before they are detected
+    /// and continue after their repeats stop alerting. Severe findings are excluded until they are
+    /// closed.
     pub fn add(&mut self, finding: Finding) {
         let is_grave = match finding.label {
             Some(Classification::FalsePositive) => return,
@@ -46,7 +46,7 @@ impl Suspects {
         self.0.entry(finding.entity).or_default().push((finding.seen.0.plus_secs(-DAY), until));
     }
 
-    /// Whether a row may be part of an attack.
+    /// Returns whether `row` may be part of an attack.
     pub fn has(&self, row: &Row) -> bool {
         let all = row.parties.iter().chain([&row.entity]);
         let mut spans = all.filter_map(|entity| self.0.get(entity)).flatten();
@@ -54,12 +54,13 @@ impl Suspects {
     }
 }
 
-/// Rows in the order of time, parted into earlier ones and the latest quarter, a day's at most.
+/// Splits time-ordered rows into the earlier rows and the latest quarter, which is capped at one
+/// day's sample.
 pub(crate) fn parted<'a, 'r>(rows: &'a [&'r Row]) -> (&'a [&'r Row], &'a [&'r Row]) {
     rows.split_at(rows.len() - (rows.len() / 4).min(DAY_ROWS))
 }
 
-/// The rows of a class that are taken for benign, and how many are not.
+/// Returns the rows of a class that are presumed benign, and the number excluded.
 pub(crate) fn benign<'a>(
     recent: &'a Recent,
     class: EventClass,
@@ -72,8 +73,8 @@ pub(crate) fn benign<'a>(
     (rows, left_out)
 }
 
-/// The examples of a label that are of a class. Labels outlive releases: a category that was added
-/// since is absent in them.
+/// Returns a label's examples for `class`. Labels outlive releases, so categories added later are
+/// filled in as missing.
 pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<Row> {
     let own = label.examples.iter().filter(|example| example.class == class);
     let rows = own.filter_map(|example| {
@@ -85,31 +86,31 @@ pub(crate) fn examples(label: &Label, class: EventClass) -> Vec<Row> {
     rows.collect()
 }
 
-/// How the rows to learn from are drawn: what the tuner chooses.
+/// The tunable parameters for sampling training rows.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Recipe {
-    /// Days after which a row is half as likely to be drawn.
+    /// Age in days at which a row's sampling weight halves.
     pub half_life: f32,
-    /// At 0 each event is as likely as another, at 1 each entity.
+    /// At 0 all events are equally likely, and at 1 all entities are.
     pub evenness: f32,
 }
 
 impl Recipe {
-    /// The point of the unit square that is taken without tuning.
+    /// The default recipe, as a point in the unit square.
     pub(crate) const USUAL: [f64; 2] = [0.6, 0.5];
 
     pub(crate) fn at([age, evenness]: [f64; 2]) -> Self {
         Self { half_life: 32f32.powf(age as f32), evenness: evenness as f32 }
     }
 
-    /// At most so many of the rows, in their order.
+    /// Samples up to `limit` rows, preserving their order.
     pub(crate) fn draw<'a>(self, rows: &[&'a Row], most: usize, seed: u64) -> Vec<&'a Row> {
         let Some(last) = rows.last() else { return Vec::new() };
         let mut counts: BTreeMap<EntityId, usize> = BTreeMap::new();
         rows.iter().for_each(|row| *counts.entry(row.entity).or_default() += 1);
         let mut rng = Rng::fork(seed, "recipe");
-        // The first to arrive of exponential clocks are a weighted sample without replacement.
+        // The first arrivals of exponential clocks form a weighted sample without replacement.
         let arrival = |(at, row): (usize, &&Row)| {
             let halved = last.time.since(row.time) / DAY / f64::from(self.half_life);
             let crowd = (counts[&row.entity] as f64).powf(self.evenness.into());

@@ -1,9 +1,9 @@
-//! The rows of the last days, to learn from and to try models on.
+//! Samples of recent rows, used to train and test models.
 //!
-//! Of each class and day, the rows with the least hashes are kept. That is an even sample whatever
-//! the order, an event that comes twice is in it once, and the samples of several nodes join to
-//! the one that a single node would have taken. False alarms are too rare to be in such a sample,
-//! so the rows that scored high have one of their own.
+//! Each class and day retains the rows with the smallest hashes (bottom-k sampling). The sample is
+//! uniform regardless of arrival order, ignores duplicate events, and merges across nodes to the
+//! sample that a single node would have taken. False positives are too rare to appear in it, so
+//! high-scoring rows get a separate sample.
 
 use detection::block::{Block, History};
 use detection::ensemble::REPEAT_LIMIT;
@@ -18,69 +18,66 @@ use threat::entity::Entity;
 use threat::entropy::mix64;
 use threat::{EntityId, EventClass, Replay, Text, Timestamp, Verdict, codec};
 
-/// Days that are kept: a whole week, and one to try models on.
+/// Days retained: a full week for training plus one day for testing.
 pub const DAYS: usize = 8;
 
-/// Rows of a class and day: all days together are as many as a training takes.
+/// Rows per class and day. All days together make one training set.
 pub const DAY_ROWS: usize = 4_096;
 
-/// Unusual rows of a class and day: all, of some hundred thousand events.
+/// Unusual rows per class and day, enough to retain all of them for a few hundred thousand events.
 const UNUSUAL_ROWS: usize = 2_048;
 
-/// The score from which a row is unusual: one benign event in a hundred has it.
+/// The score at which a row is unusual. One benign event in a hundred reaches it.
 pub const UNUSUAL: f32 = 2.0;
 
-/// Bytes of an entity's name that are kept: enough to know it again.
+/// Maximum stored length of an entity name, enough to recognize it.
 const NAME_BYTES: usize = 40;
 
-/// Seconds of a day.
+/// Seconds per day.
 pub const DAY: f64 = 86_400.0;
 
-/// Version of a sample's bytes.
+/// Version of the encoded sample format.
 const FORMAT: u8 = 1;
 
-/// An event as models see it.
+/// The model input for one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Row {
-    /// Whom it is about.
     pub entity: EntityId,
-    /// The same for people.
+    /// Display name of the entity.
     pub name: Text,
-    /// Whom else a finding about it may name: the host that acted, and the account.
+    /// Other entities that a finding about this event may name: the acting host and the account.
     pub parties: [EntityId; 2],
-    /// The models that judged it took it for a threat.
+    /// Whether the models flagged the event.
     pub alarm: bool,
-    /// Its source did the like so often that no models make an alarm of it.
+    /// Whether the source repeated this behaviour so often that alerts are suppressed.
     pub repeated: bool,
-    /// When it happened.
     pub time: Timestamp,
-    /// Its features.
+    /// The event's features.
     pub inputs: Replay,
 }
 
 impl Row {
-    /// One of which no more is known.
+    /// Creates a row with no metadata beyond its entity and time.
     pub(crate) fn plain(entity: EntityId, time: Timestamp, inputs: Replay) -> Self {
         let (name, parties) = (Text::default(), [entity; 2]);
         Self { entity, name, parties, alarm: false, repeated: false, time, inputs }
     }
 }
 
-/// What names a sample.
+/// The key of one sample.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Shelf {
-    /// The class of its events.
     pub class: EventClass,
-    /// It has those that scored high; else any.
+    /// Whether the sample holds only high-scoring rows.
     pub unusual: bool,
-    /// Days since 1970.
+    /// Days since the Unix epoch.
     pub day: i64,
 }
 
-/// Rows by their hash.
+/// Rows keyed by hash.
 type Rows = BTreeMap<u64, Arc<Row>>;
 
-/// All samples. A clone shares their rows.
+/// The samples of all classes and days. Clones share their rows.
 #[derive(Clone, Debug, Default)]
 pub struct Recent {
     shelves: BTreeMap<Shelf, Arc<Rows>>,
@@ -88,8 +85,8 @@ pub struct Recent {
 }
 
 impl Recent {
-    /// Takes judged rows, but for those that a rule matched, and those of a clock that is far
-    /// ahead: they would push all true days out.
+    /// Adds scored rows. Skips rule matches, and rows more than a day in the future, which would
+    /// evict the real days.
     pub fn see(&mut self, features: &FeatureBatch, verdicts: &[Verdict], now: Timestamp) {
         for (class, block, places) in &features.blocks {
             for (at, &place) in places.iter().enumerate() {
@@ -106,7 +103,7 @@ impl Recent {
                     let account = event.user.clone().map_or(entity, |it| Entity::User(it).id());
                     let (name, parties) =
                         (event.entity().to_string(), [event.actor().id(), account]);
-                    // All columns, also those that an earlier bundle does not read.
+                    // Store all columns, including those that an older bundle does not read.
                     let categories = block.categories.row(at).to_vec();
                     let inputs = Replay { categories, ..replay(block, at) };
                     let name = name[..name.floor_char_boundary(NAME_BYTES)].into();
@@ -153,22 +150,22 @@ impl Recent {
         self.shelves.range(shelf(i64::MIN)..=shelf(i64::MAX))
     }
 
-    /// The samples that there are.
+    /// Returns the keys of all samples.
     pub fn shelves(&self) -> Vec<Shelf> {
         self.shelves.keys().copied().collect()
     }
 
-    /// The classes that there are rows of.
+    /// Returns the classes that have rows.
     pub fn classes(&self) -> BTreeSet<EventClass> {
         self.shelves.keys().map(|shelf| shelf.class).collect()
     }
 
-    /// The samples that changed since this was last asked.
+    /// Returns the keys of the samples that changed since the last call.
     pub fn take_changed(&mut self) -> BTreeSet<Shelf> {
         std::mem::take(&mut self.changed)
     }
 
-    /// The rows of a class in the order of time.
+    /// Returns the rows of a class in time order.
     pub fn rows(&self, class: EventClass, unusual: bool) -> Vec<&Row> {
         let days = self.days(class, unusual);
         let mut rows: Vec<&Row> =
@@ -177,8 +174,8 @@ impl Recent {
         rows
     }
 
-    /// About how many events of a class there were up to a time: the greatest hash of a full sample
-    /// says what share of its day it is.
+    /// Estimates the number of events of a class up to `until`. The largest hash in a full sample
+    /// gives its sampling rate.
     pub fn events(&self, class: EventClass, until: Timestamp) -> u64 {
         let of_day = |(_, rows): (_, &Arc<Rows>)| {
             let last = rows.last_key_value().filter(|_| rows.len() >= DAY_ROWS);
@@ -188,17 +185,18 @@ impl Recent {
         self.days(class, false).map(of_day).sum::<f64>() as u64
     }
 
-    /// A sample, for a disk or another node.
+    /// Encodes a sample for storage or for another node.
     pub fn encode(&self, shelf: Shelf) -> Option<Vec<u8>> {
         let rows: Vec<(u64, &Row)> =
             self.shelves.get(&shelf)?.iter().map(|(hash, row)| (*hash, &**row)).collect();
         codec::encode(FORMAT, &(shelf, schemas::of(shelf.class).hash(), rows)).ok()
     }
 
-    /// Joins such a sample. One of a release with other features adds nothing.
+    /// Merges an encoded sample. Samples from a release with a different feature schema are
+    /// ignored.
     ///
     /// # Errors
-    /// When the bytes are no sample.
+    /// Returns an error if `bytes` cannot be decoded.
     pub fn join(&mut self, bytes: &[u8]) -> Result<(), codec::Error> {
         let (shelf, schema, rows): (Shelf, [u8; 32], Vec<(u64, Row)>) =
             codec::decode(FORMAT, bytes)?;
@@ -209,7 +207,7 @@ impl Recent {
     }
 }
 
-/// Rows as a block without encoding; nothing if one has other columns than its class.
+/// Converts rows to an unencoded block, or returns `None` if their columns do not match the class.
 pub(crate) fn block(class: EventClass, rows: &[&Row]) -> Option<Block> {
     let schema = Arc::new(schemas::of(class));
     let numeric = rows.iter().flat_map(|row| &row.inputs.numeric).copied().collect();

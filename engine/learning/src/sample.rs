@@ -1,4 +1,4 @@
-//! The rows that a bundle learns from: a bounded, even sample of what was seen, in event order.
+//! The training sample of a bundle: a bounded, evenly spaced subset of all rows, in event order.
 
 use detection::block::{Block, History, Token};
 use detection::features::FeatureBatch;
@@ -7,15 +7,15 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::{EntityId, EventClass, Timestamp};
 
-/// Rows kept of each class: past this more rows did not better a forest or mixture in the study,
-/// and the sequence model's training stays within seconds.
+/// Maximum rows per class. More did not improve the forest or the mixture model in the study, and
+/// the sequence model still trains within seconds.
 pub const CLASS_ROWS: usize = 32_768;
 
-/// Rows of one class after which the first bundle is made: enough for a threshold at one in a
-/// thousand to be more than a guess.
+/// Rows of one class required for the first bundle, enough to estimate a threshold at one in a
+/// thousand.
 pub const FIRST_BUNDLE_ROWS: usize = 2_000;
 
-/// A next bundle is made when the rows seen have grown by this factor.
+/// The next bundle is due when the row count has grown by this factor.
 const NEXT_BUNDLE_FACTOR: u64 = 4;
 
 #[derive(Clone, Debug, Default)]
@@ -31,14 +31,15 @@ struct Rows {
     stride: u64,
 }
 
-/// Every `stride`-th row of each class; when full, every second one goes and the stride doubles.
+/// A sample of every `stride`-th row of each class. When it is full, every second row is dropped
+/// and the stride doubles.
 #[derive(Clone, Debug, Default)]
 pub struct Sample {
     classes: BTreeMap<EventClass, Rows>,
 }
 
 impl Sample {
-    /// Adds the rows of a batch for which `keep(place in the batch's rows)` holds.
+    /// Adds the rows of a batch whose index satisfies `keep`.
     pub fn add(&mut self, features: &FeatureBatch, keep: impl Fn(usize) -> bool) {
         for (class, block, places) in &features.blocks {
             let rows = self.classes.entry(*class).or_default();
@@ -50,27 +51,27 @@ impl Sample {
         }
     }
 
-    /// Adds the row at `place` in the batch's rows.
+    /// Adds the row at `index` in the batch.
     pub fn add_row(&mut self, features: &FeatureBatch, place: u32) {
         for (class, block, places) in &features.blocks {
-            // Places ascend: a block's rows are in the order of the events.
+            // Indices are sorted because a block's rows are in event order.
             if let Ok(row) = places.binary_search(&place) {
                 return self.classes.entry(*class).or_default().add(block, row);
             }
         }
     }
 
-    /// Rows seen so far of each class.
+    /// Returns the number of rows seen per class.
     pub fn seen(&self) -> BTreeMap<EventClass, u64> {
         self.classes.iter().map(|(&c, r)| (c, r.seen)).collect()
     }
 
-    /// Rows seen so far of the class that has most.
+    /// Returns the number of rows seen in the largest class.
     pub fn most(&self) -> u64 {
         self.classes.values().map(|rows| rows.seen).max().unwrap_or(0)
     }
 
-    /// The sample as blocks without encoding.
+    /// Returns the sample as unencoded blocks.
     pub fn blocks(&self) -> BTreeMap<EventClass, Block> {
         self.classes.iter().filter_map(|(&c, r)| Some((c, r.block()?))).collect()
     }
@@ -131,7 +132,7 @@ fn extend<T: Copy>(to: &mut Vec<T>, from: ArrayView1<'_, T>) {
     to.extend(from.iter().copied());
 }
 
-/// Keeps rows 0, 2, 4, ... of `rows` rows of `width` values.
+/// Retains rows 0, 2, 4, ... of a row-major matrix with `rows` rows and `width` columns.
 fn keep_even<T: Copy>(values: &mut Vec<T>, rows: usize, width: usize) {
     let kept = rows.div_ceil(2);
     for row in 0..kept {
@@ -140,19 +141,20 @@ fn keep_even<T: Copy>(values: &mut Vec<T>, rows: usize, width: usize) {
     values.truncate(kept * width);
 }
 
-/// Decides when a bundle is due.
+/// The schedule for training bundles as the sample grows.
 #[derive(Clone, Debug, Default)]
 pub struct Plan {
     trained_at: u64,
 }
 
 impl Plan {
-    /// A bundle is due when a class first has [`FIRST_BUNDLE_ROWS`], and again each time the
-    /// largest has grown fourfold, until its sample is full twice over. Answers once for each.
+    /// Returns `true` once for each bundle that is due: when a class first reaches
+    /// [`FIRST_BUNDLE_ROWS`], and whenever the largest class has grown fourfold, up to twice the
+    /// sample capacity.
     ///
-    /// A class that has enough rows only later gets no models. Bundles for each as soon as it had
-    /// them were tried: on a public capture of a hundred thousand records with nothing known in it
-    /// they told of twenty hosts, and these told of none.
+    /// A class that reaches enough rows only afterwards gets no models. Training each class as soon
+    /// as it has enough rows flagged twenty hosts on a public capture of 100,000 records with no
+    /// known attacks, whereas this schedule flagged none.
     pub fn due(&mut self, sample: &Sample) -> bool {
         let due = self.lacks(sample) == 0;
         if due {
@@ -161,7 +163,7 @@ impl Plan {
         due
     }
 
-    /// Rows that have to come at least before a bundle is due.
+    /// Returns the minimum number of further rows before a bundle is due.
     pub fn lacks(&self, sample: &Sample) -> u64 {
         match self.trained_at * NEXT_BUNDLE_FACTOR {
             0 => (FIRST_BUNDLE_ROWS as u64).saturating_sub(sample.most()),

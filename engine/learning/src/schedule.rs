@@ -1,24 +1,25 @@
-//! When a cycle of learning is due.
+//! Decides when a retraining cycle is due.
 
 use serde::{Deserialize, Serialize};
 
-/// Hours between two cycles at least, unless a person asks: labels come in heaps.
+/// Minimum hours between automatic cycles. Labels arrive in bursts.
 pub const REST: f64 = 1.0;
 
-/// The same for drift, which lasts until there are enough rows of what is new.
+/// Minimum hours between drift-triggered cycles. Drift persists until there are enough rows of the
+/// new behaviour.
 const DRIFT_REST: f64 = 6.0;
 
-/// What a site has said of learning.
+/// A site's retraining settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Schedule {
-    /// Hours from one cycle to the next.
+    /// Hours between scheduled cycles.
     pub hours: u32,
-    /// New labels that begin one sooner.
+    /// Number of new labels that triggers an early cycle.
     pub labels: u32,
-    /// Trials of the tuner for each class of events.
+    /// Tuner trials per event class.
     pub trials: u32,
-    /// Percent of one machine's processors that a cycle may take.
+    /// Percentage of one machine's CPUs that a cycle may use.
     pub percent: u32,
 }
 
@@ -28,22 +29,22 @@ impl Default for Schedule {
     }
 }
 
-/// Why a cycle begins.
+/// The trigger of a cycle.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Cause {
-    /// A person asked.
+    /// A user requested it.
     Asked,
-    /// Analysts have labelled enough.
+    /// Analysts added enough labels.
     Labels,
-    /// Events are not as the models know them.
+    /// Events have drifted from the training data.
     Drift,
-    /// Its time has come.
+    /// The scheduled interval elapsed.
     Schedule,
 }
 
 impl Cause {
-    /// In words.
+    /// Returns a phrase for display.
     pub const fn words(self) -> &'static str {
         match self {
             Self::Asked => "on request",
@@ -55,7 +56,7 @@ impl Cause {
 }
 
 impl Schedule {
-    /// Why a cycle is due so many hours and labels after the last, if one is.
+    /// Returns the trigger if a cycle is due, given the hours and new labels since the last one.
     pub fn due(&self, hours: f64, labels: usize, drifts: bool) -> Option<Cause> {
         if hours >= REST && labels >= self.labels as usize {
             Some(Cause::Labels)
@@ -66,7 +67,8 @@ impl Schedule {
         }
     }
 
-    /// How many times as long as a piece of work took a cycle rests after it. It has two threads.
+    /// Returns the pause after each unit of work, as a multiple of its duration. A cycle uses two
+    /// threads.
     pub fn pause(&self, processors: usize) -> f64 {
         let allowed = processors as f64 * f64::from(self.percent.max(1)) / 100.0;
         (processors.min(2) as f64 / allowed - 1.0).max(0.0)

@@ -1,4 +1,4 @@
-//! The answers of one class's models for rows that are no batch of events.
+//! Scores standalone rows, outside an event batch, with the models of one class.
 
 use detection::blend::{Answer, Tails};
 use detection::block::Block;
@@ -9,7 +9,8 @@ use detection::ensemble::thresholds;
 use std::sync::Arc;
 use threat::DetectorKind;
 
-/// An answer for each row. Where there are no models, or too few vote, nothing is unusual.
+/// Returns the ensemble result for each row. Rows score 0 if there are no models or too few
+/// detectors vote.
 pub fn answers(models: Option<&ClassModels>, block: &Block, budget: &Budget) -> Vec<Answer> {
     let silent = Answer { threat: false, score: 0.0 };
     let Some(models) = models else {

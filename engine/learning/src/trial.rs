@@ -1,10 +1,10 @@
-//! New models beside those in use, on the same later rows.
+//! Compares new models with the deployed ones on the same later rows.
 //!
-//! Attacks are too rare to compare models by, so anomalies are made up: benign rows with some of
-//! their values exchanged. Each should score higher than the row that it was made of. That needs no
-//! threshold: a low one would win, and one that is taken from these rows would tie all pairs
-//! together. False alarms count at the true thresholds, and a single confirmed attack that only the
-//! old models find outweighs everything.
+//! Real attacks are too rare for a comparison, so the trial creates synthetic anomalies by swapping
+//! values between benign rows. Each anomaly should score higher than its source row. This needs no
+//! threshold, which matters because a low threshold would always win, and one derived from these
+//! rows would make the pairs dependent. False positives are counted at the real thresholds. A
+//! single confirmed attack that only the old models detect outweighs all other evidence.
 
 use crate::disturbed::disturb;
 use crate::gate::{PROOF, Pairs};
@@ -18,47 +18,47 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::{Classification, EventClass, Label, Text};
 
-/// The share of made-up anomalies that models may lose for having fewer false alarms: about what
-/// another seed makes.
+/// Fraction of synthetic anomalies that new models may miss in exchange for fewer false positives.
+/// This is about the variation between seeds.
 const MARGIN: f64 = 0.02;
 
-/// Entities that are named of those whose alarms go, and of those whose alarms come.
+/// Maximum number of example entities listed for removed alerts, and for added alerts.
 const NAMED: usize = 4;
 
-/// What was seen. Pairs of values are of the old models and of the new.
+/// The measurements from a trial. Arrays are `[old, new]`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Evidence {
-    /// The share of made-up anomalies that score higher than their rows.
+    /// Fraction of synthetic anomalies that score higher than their source rows.
     pub caught: [f32; 2],
-    /// Hours of entities with an alarm.
+    /// Number of entity-hours with an alert.
     pub alarms: [u32; 2],
-    /// Some entities whose alarms go away.
+    /// Example entities whose alerts disappear.
     pub going: BTreeSet<Text>,
-    /// And some that get new ones.
+    /// Example entities that get new alerts.
     pub coming: BTreeSet<Text>,
-    /// Confirmed attacks that the old models find and the new ones do not.
+    /// Confirmed attacks that only the old models detect.
     pub lost: u32,
-    /// The gate's wealth for the new models: by catching more, or by fewer false alarms.
+    /// E-value for the new models detecting more anomalies or raising fewer false positives.
     pub better: f32,
-    /// And against them.
+    /// E-value for the new models being worse.
     pub worse: f32,
 }
 
-/// What follows from it.
+/// The decision of a trial.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Ruling {
-    /// The new models are better in one way, and not seen to be worse in any.
+    /// The new models are better in one respect and not measurably worse in any.
     Better,
-    /// They are worse in some way.
+    /// The new models are worse in some respect.
     Worse,
-    /// Neither is proven.
+    /// The evidence is inconclusive.
     Undecided,
 }
 
 impl Evidence {
-    /// The ruling, where so many classes are tried at once: each is a chance to be wrong.
+    /// Returns the decision, with a Bonferroni correction for testing `classes` classes at once.
     pub fn ruling(&self, classes: usize) -> Ruling {
         if self.lost > 0 || f64::from(self.worse) >= PROOF {
             Ruling::Worse
@@ -70,12 +70,12 @@ impl Evidence {
     }
 }
 
-/// What models of a class are tried on.
+/// The test data for one class.
 pub(crate) struct Trial<'a> {
     pub class: EventClass,
-    /// Rows that are taken for benign; a day's at most.
+    /// Rows presumed benign, at most one day's sample.
     pub benign: &'a [&'a Row],
-    /// The rows of that time which scored high, whatever they are.
+    /// High-scoring rows from the same period, whether benign or not.
     pub unusual: &'a [&'a Row],
     pub suspects: &'a Suspects,
     pub labels: &'a [Label],
@@ -106,8 +106,8 @@ impl Trial<'_> {
                 seen.lost += u32::from(sides.map(finds) == [true, false]);
             }
         }
-        // Old alarms that nobody has labelled are not known to be false, so they are no pairs.
-        // New ones speak against the new models where these are louder in all.
+        // Unlabelled old alerts are not known to be false, so they form no pairs. New alerts count
+        // against the new models only if those alert more overall.
         let louder = if seen.alarms[1] > seen.alarms[0] { quiet.below(0.0) } else { 0.0 };
         let quieter = if is_whole { quiet.above(0.0) } else { 0.0 };
         seen.better = catching.above(0.0).midpoint(quieter) as f32;
@@ -115,8 +115,9 @@ impl Trial<'_> {
         Some(seen)
     }
 
-    /// Counts alarms; gives the false ones that the new models spare, and whether those that they
-    /// add seem to be all there: an alarm on a row that was ordinary stands for many in no sample.
+    /// Counts alerts and returns the paired reduction in false positives. Also returns whether the
+    /// added alerts appear to be fully sampled: an alert on a previously ordinary row implies many
+    /// more outside the sample.
     fn alarms(
         &self,
         sides: [Option<&ClassModels>; 2],
@@ -145,7 +146,7 @@ impl Trial<'_> {
     }
 }
 
-/// For each benign row, whether the anomaly that is made of it scores higher.
+/// Returns, for each benign row, whether its synthetic anomaly scores higher.
 pub(crate) fn caught(
     models: Option<&ClassModels>,
     benign: &Block,

@@ -1,25 +1,26 @@
-//! Looks for the best point of the unit cube in few trials: a Gaussian process with a Matérn 5/2
-//! kernel, and expected improvement. It models the ranks of results, so that neither their scale
-//! nor a trial that went badly wrong matters.
+//! Bayesian optimization over the unit cube, using a Gaussian process with a Matérn 5/2 kernel and
+//! expected improvement. It models the ranks of the results, so it is insensitive to their scale
+//! and to outliers.
 
 use threat::entropy::Rng;
 
-/// Trials at random points, before there is anything to model.
+/// Number of initial trials before the surrogate model is used.
 const RANDOM: usize = 8;
 
-/// Trials without a gain after which the search ends, though not before [`LEAST`] in all.
+/// The search stops after this many trials without improvement, but not before [`MIN_TRIALS`] in
+/// total.
 const PATIENCE: usize = 12;
 const LEAST: usize = 15;
 
-/// Length scales and variances of noise, of which the likeliest are taken.
+/// Candidate length scales and noise variances, selected by maximum likelihood.
 const SCALES: [f64; 5] = [0.1, 0.2, 0.4, 0.8, 1.6];
 const NOISES: [f64; 3] = [0.001, 0.01, 0.1];
 
-/// Points among which the next trial is chosen; each fifth lies near the best so far.
+/// Number of candidates for the next trial. Every fifth is near the best point so far.
 const CANDIDATES: usize = 500;
 
-/// The best point of at most so many trials, of which `first` is one. Nothing when a trial gives
-/// no result: the search is called off.
+/// Returns the best point found in up to `trials` trials, starting at `first`. Returns `None` if
+/// `objective` does, which cancels the search.
 pub fn maximise<const D: usize>(
     first: [f64; D],
     trials: usize,
@@ -49,7 +50,8 @@ fn near<const D: usize>(point: [f64; D], rng: &mut Rng) -> [f64; D] {
     point.map(|x| (x + 0.1 * rng.normal()).clamp(0.0, 1.0))
 }
 
-/// A logistic law of this slope is within a hundredth of the normal one, and has closed forms.
+/// A logistic distribution with this slope is within 0.01 of the normal distribution and has closed
+/// forms.
 const SLOPE: f64 = 1.702;
 
 fn promising<const D: usize>(
@@ -77,7 +79,7 @@ fn promising<const D: usize>(
 struct Process<'a, const D: usize> {
     points: &'a [[f64; D]],
     scale: f64,
-    /// Rows of the Cholesky factor L of the points' covariance.
+    /// Rows of the Cholesky factor L of the covariance matrix.
     factor: Vec<Vec<f64>>,
     /// L⁻¹ times the scores.
     whitened: Vec<f64>,

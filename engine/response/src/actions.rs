@@ -1,9 +1,9 @@
-//! What acts on the outside, as conversations: each asks for one request after the other and is
-//! told what came of it. Nothing is sent here.
+//! Actuators that change external systems, written as sans-I/O state machines. Each returns one
+//! request at a time and resumes with the reply.
 //!
-//! An order becomes an [`Errand`], which has a [`Task`] for each actuator that it is for. A task
-//! first looks whether its effect is there already, then acts, and then looks again. The safety
-//! policy and the budget are asked on the way, and cannot be left out.
+//! An action request becomes an [`ActionExecution`], which has one [`ActuatorTask`] per actuator. A
+//! task checks whether its effect already exists, applies the change, and verifies it. The safety
+//! policy and the budget are checked along the way and cannot be bypassed.
 
 pub mod accounts;
 pub mod aws;
@@ -36,49 +36,45 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use threat::{Text, Timestamp};
 
-/// Bytes of an error that are told: a few lines of a program's.
+/// Maximum length of a reported error: a few lines of program output.
 const TOLD_BYTES: usize = 400;
 
-/// One thing to be done by whoever performs a conversation.
+/// An I/O operation for the caller to perform.
 #[derive(Clone, PartialEq, Eq)]
 pub enum Request {
-    /// A program of this machine, without a shell.
+    /// Runs a local program without a shell.
     Program {
-        /// Its name and arguments.
+        /// Program name and arguments.
         argv: Vec<String>,
-        /// What it reads.
+        /// Standard input.
         input: String,
-        /// Whether anything is different afterwards.
+        /// Whether the request modifies the target system.
         changes: bool,
     },
-    /// A request by HTTP. Redirections are not followed.
+    /// Sends an HTTP request without following redirects.
     Http {
-        /// Such as `POST`.
         method: String,
-        /// Where to.
         url: String,
-        /// Names and values.
         headers: Vec<(String, String)>,
-        /// What is sent.
         body: Vec<u8>,
-        /// Whether anything is different afterwards.
+        /// Whether the request modifies the target system.
         changes: bool,
     },
-    /// A line for the shell of another machine.
+    /// Runs a shell command on a remote machine.
     Ssh {
-        /// Which machine, and how to log on.
         login: Login,
-        /// The line.
+        /// The shell command.
         line: String,
-        /// What it reads.
+        /// Standard input.
         input: String,
-        /// Whether anything is different afterwards.
+        /// Whether the request modifies the target system.
         changes: bool,
     },
 }
 
 impl Request {
-    /// Whether anything is different afterwards. A dry run ends before such a request.
+    /// Returns whether the request modifies the target system. A dry run stops before such a
+    /// request.
     pub const fn changes(&self) -> bool {
         match self {
             Self::Program { changes, .. }
@@ -88,7 +84,7 @@ impl Request {
     }
 }
 
-/// In words, without what may be secret: headers, input and body.
+/// Omits the headers, input and body, which may contain secrets.
 impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -107,33 +103,31 @@ impl fmt::Debug for Request {
     }
 }
 
-/// What came of a request.
+/// The result of an [`IoRequest`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Reply {
-    /// A program ended, here or on the other machine.
+    /// A local or remote program exited.
     Exit {
-        /// 0 is success.
         code: i32,
-        /// What it wrote.
+        /// Standard output.
         output: String,
-        /// What it wrote to its standard error.
+        /// Standard error.
         errors: String,
     },
-    /// An HTTP server answered.
+    /// An HTTP server responded.
     Answer {
-        /// Its status.
         status: u16,
-        /// The body.
         body: String,
     },
-    /// The request was sent and nothing came back: whether it was done is unknown.
+    /// The request was sent but got no response, so its outcome is unknown.
     Lost(String),
-    /// The request was never sent, as no connection or program was there: it was not done.
+    /// The request was never sent because the connection or program was unavailable. It had no
+    /// effect.
     Unsent(String),
 }
 
 impl Reply {
-    /// Why it is no success, if it is none.
+    /// Returns an error message unless the request succeeded.
     pub fn refusal(&self) -> Option<String> {
         match self {
             Self::Exit { code: 0, .. } | Self::Answer { status: 200..=299, .. } => None,
@@ -146,7 +140,7 @@ impl Reply {
         }
     }
 
-    /// What it says.
+    /// Returns the standard output or the response body.
     pub fn text(&self) -> &str {
         match self {
             Self::Exit { output, .. } => output,
@@ -156,29 +150,29 @@ impl Reply {
     }
 }
 
-/// A text on one line, cut at a limit.
+/// Collapses `text` to one line and truncates it.
 fn short(text: &str) -> String {
     let mut words = text.split_whitespace().collect::<Vec<_>>().join(" ");
     words.truncate(words.floor_char_boundary(TOLD_BYTES));
     words
 }
 
-/// What a conversation wants next.
+/// The state of an actuator operation after the replies so far.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Next<T> {
-    /// To be told what comes of a request.
+    /// The caller must perform this request and supply the reply.
     Ask(Request),
-    /// Nothing: it is as it should be.
+    /// The target system is in the desired state.
     Done(T),
-    /// Nothing: it was not done, for this reason.
+    /// The operation failed without taking effect.
     Failed(String),
-    /// Nothing: it may have been done or may yet be, for this reason. Who tries the same task again
-    /// later finds out, as far as the actuator lets itself be asked.
+    /// The operation may have taken effect, or may still do so. Retrying the same task resolves
+    /// this if the actuator can be queried.
     Unknown(String),
 }
 
 impl<T> Next<T> {
-    /// The same with another end.
+    /// Maps the success value.
     pub fn map<U>(self, end: impl FnOnce(T) -> U) -> Next<U> {
         match self {
             Self::Ask(request) => Next::Ask(request),
@@ -189,36 +183,34 @@ impl<T> Next<T> {
     }
 }
 
-/// What was done, as it is stored to undo exactly that.
+/// A change made by an actuator, stored so that exactly this change can be undone.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Effect {
-    /// The order that it was done for.
+    /// Key of the action request.
     pub key: Key,
-    /// Who did it, by the name of the site's configuration.
+    /// Name of the actuator in the site configuration.
     pub actuator: Text,
-    /// What it is, for people.
+    /// Human-readable description.
     pub says: String,
-    /// When it ends by itself in the actuator, also if no node is there any more.
+    /// The time at which the actuator reverts the change on its own, even if no node is running.
     pub lapses: Option<Timestamp>,
-    /// What the actuator needs to undo it.
     pub trace: Trace,
-    /// What the actuator answered, for the variables of a playbook.
+    /// The actuator's output, for playbook variables.
     pub output: String,
 }
 
-/// What an actuator needs to undo an effect.
+/// The information that an actuator needs to undo an effect.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Trace {
-    /// It cannot be undone: a message was sent, a line was run.
+    /// The effect is irreversible, such as a sent message or an executed command.
     Final,
-    /// The actuator knows it by the key of the order.
+    /// The actuator identifies the effect by the action key.
     Keyed,
-    /// The actuator knows it by the number of a rule of a profile of OpenC2.
+    /// The actuator identifies the effect by an OpenC2 rule number.
     Rule {
-        /// Such as `slpf`.
+        /// The OpenC2 profile, such as `slpf`.
         profile: String,
-        /// The number.
         number: u64,
     },
 }

@@ -1,8 +1,8 @@
-//! Whether a playbook is right, and what to do where it is not.
+//! Playbook validation with actionable diagnostics.
 //!
-//! A playbook is held against the schema of CACAO 2.0 and, beyond it, against what a run needs:
-//! steps that are there and lead to an end, variables that are declared, conditions that can be
-//! read. Other tools write playbooks that no schema accepts; [`import`] takes them and warns.
+//! A playbook is checked against the CACAO 2.0 schema and against the requirements of a run: steps
+//! exist and lead to an end, variables are declared, and conditions parse. Other tools produce
+//! playbooks that violate the schema, which [`import`] accepts with warnings.
 
 mod flow;
 mod positions;
@@ -13,67 +13,66 @@ use crate::document::{Command, Id, Kind, Playbook};
 use positions::Positions;
 use serde_json::Value;
 
-/// Bytes of a playbook. The largest public ones have some hundred thousand.
+/// Maximum playbook size. The largest public playbooks are a few hundred kilobytes.
 pub const PLAYBOOK_BYTES: usize = 1 << 20;
 
-/// Problems that are told at most; who repairs these sees the others after it.
+/// Maximum number of reported problems. The rest appear once these are fixed.
 pub const PROBLEMS: usize = 100;
 
-/// How bad a problem is.
+/// The severity of a problem.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Grade {
-    /// It works, and may mean something else than intended.
+    /// The playbook runs, but may not behave as intended.
     Warning,
-    /// The playbook can be kept and shown, and refuses to start.
+    /// The playbook can be stored and displayed, but not started.
     Unrunnable,
-    /// The playbook is refused.
+    /// The playbook is rejected.
     Error,
 }
 
-/// Something that is wrong with a playbook.
+/// A problem in a playbook.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Problem {
-    /// How bad it is.
     pub grade: Grade,
-    /// The place in the document, as a JSON pointer; empty is the whole.
+    /// JSON pointer to the location. Empty for the whole document.
     pub pointer: String,
-    /// Its line, from 1.
+    /// One-based line number.
     pub line: usize,
-    /// Its column in characters, from 1.
+    /// One-based column, in characters.
     pub column: usize,
-    /// What is wrong and what to do, for people.
+    /// Description of the problem and its fix.
     pub text: String,
 }
 
-/// What was found.
+/// The result of validating a playbook.
 #[derive(Clone, Debug)]
 pub struct Report {
-    /// The playbook, unless it cannot be read at all.
+    /// The playbook, or `None` if it cannot be parsed.
     pub playbook: Option<Playbook>,
-    /// What is wrong, in the order of the document.
+    /// Problems in document order.
     pub problems: Vec<Problem>,
 }
 
 impl Report {
-    /// The playbook, if nothing is an [`Grade::Error`].
+    /// Returns the playbook unless there is a [`ProblemLevel::Error`].
     pub fn accepted(self) -> Option<Playbook> {
         let refused = self.problems.iter().any(|problem| problem.grade == Grade::Error);
         self.playbook.filter(|_| !refused)
     }
 }
 
-/// A problem before its line is known.
+/// A problem whose line and column are not yet resolved.
 struct Found {
     grade: Grade,
     pointer: String,
     text: String,
 }
 
-/// What is found while checking.
+/// The problems collected during validation.
 #[derive(Default)]
 struct Findings {
     all: Vec<Found>,
-    /// Those of them that may keep a playbook from being read.
+    /// Indices of the problems that may prevent deserialization.
     hard: Vec<usize>,
 }
 
@@ -83,17 +82,17 @@ impl Findings {
     }
 }
 
-/// A JSON pointer from its parts.
+/// Builds a JSON pointer from its segments.
 fn pointer(parts: &[&str]) -> String {
     parts.iter().map(|part| format!("/{}", part.replace('~', "~0").replace('/', "~1"))).collect()
 }
 
-/// Checks a playbook strictly: what it breaks is an error.
+/// Validates a playbook strictly. Schema violations are errors.
 pub fn check(text: &str) -> Report {
     read(text, Grade::Error)
 }
 
-/// Takes a playbook of another tool: what it merely writes in its own way is a warning.
+/// Validates a playbook from another tool. Harmless deviations from the schema are warnings.
 pub fn import(text: &str) -> Report {
     read(text, Grade::Warning)
 }
@@ -131,7 +130,7 @@ fn read(text: &str, schema: Grade) -> Report {
             Some(playbook)
         }
         Err(e) => {
-            // The schema said where, in most cases.
+            // In most cases, the schema check has already located the cause.
             for hard in std::mem::take(&mut findings.hard) {
                 findings.all[hard].grade = Grade::Error;
             }
@@ -144,7 +143,7 @@ fn read(text: &str, schema: Grade) -> Report {
     let mut problems: Vec<Problem> =
         findings.all.into_iter().map(|found| positions.place(found)).collect();
     problems.sort_by_key(|p| (p.line, p.column, std::cmp::Reverse(p.grade)));
-    // The gravest stay: who repairs them must not be told that all is well.
+    // Retain the most severe problems, so that truncation never hides an error.
     if problems.len() > PROBLEMS {
         problems.sort_by_key(|p| std::cmp::Reverse(p.grade));
         problems.truncate(PROBLEMS);
@@ -153,7 +152,7 @@ fn read(text: &str, schema: Grade) -> Report {
     Report { playbook, problems }
 }
 
-/// Steps that cannot be run, each with the reason.
+/// Returns the steps that cannot be run, each with the reason.
 pub fn unrunnable(playbook: &Playbook) -> Vec<(Id, String)> {
     let mut all = Vec::new();
     for (id, step) in &playbook.workflow {

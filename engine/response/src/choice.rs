@@ -1,7 +1,8 @@
-//! Which playbook to run: the one with the best chance in such cases, less what it costs.
+//! Playbook selection: ranks playbooks by their success probability in similar cases, minus their
+//! cost.
 //!
-//! The chance is what its author states, moved by the outcomes of earlier runs. Nothing is tried
-//! out for the sake of learning: in simulations that lost more than it found.
+//! The probability starts at the author's estimate and is updated with the outcomes of earlier
+//! runs. Selection is purely greedy, because exploration lost more than it gained in simulations.
 
 mod candidate;
 mod duration;
@@ -21,37 +22,37 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 use threat::{Text, ThreatClass, Timestamp};
 
-/// What an hour of an analyst is worth, as a share of a response that succeeds.
+/// Cost of an analyst hour, relative to the value of a successful response.
 const HOUR: f64 = 0.03;
 
-/// What a response with the greatest impact costs where criticality weighs 1.
+/// Cost of maximum impact at a criticality weight of 1.
 const IMPACT: f64 = 0.25;
 
-/// What a response that takes very long costs.
+/// Limit of the delay cost for very long responses.
 const DELAY: f64 = 0.15;
 
-/// Minutes after which most of that is lost.
+/// Time constant of the delay cost, in minutes.
 const DELAY_MINUTES: f64 = 60.0;
 
-/// How much an organisation depends on what an incident is about.
+/// The business criticality of the asset affected by an incident.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
 pub enum Criticality {
-    /// A test machine.
+    /// For example, a test machine.
     Low,
-    /// A workplace.
+    /// For example, a workstation.
     #[default]
     Medium,
-    /// A server that many use.
+    /// For example, a shared server.
     High,
-    /// What nobody can work without.
+    /// An asset without which the organisation cannot operate.
     Critical,
 }
 
 impl Criticality {
-    /// The weight of impact and delay.
+    /// Returns the multiplier for impact and delay costs.
     const fn weight(self) -> f64 {
         match self {
             Self::Low => 0.25,
@@ -61,7 +62,7 @@ impl Criticality {
         }
     }
 
-    /// The greatest impact that a playbook may have there to be chosen.
+    /// Returns the highest impact that an eligible playbook may have.
     pub const fn impact(self) -> u8 {
         match self {
             Self::Low => 100,
@@ -83,38 +84,35 @@ impl fmt::Display for Criticality {
     }
 }
 
-/// What a response is chosen for.
+/// The situation for which a playbook is selected.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Case {
-    /// The kind of threat.
     pub class: ThreatClass,
-    /// What depends on it.
     pub criticality: Criticality,
-    /// Where.
     pub region: Text,
 }
 
-/// A playbook as it was weighed.
+/// A playbook with its ranking result.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Weighed {
-    /// Its id.
+    /// The playbook ID.
     pub playbook: String,
-    /// What speaks for it, or why it cannot be chosen.
+    /// The estimate, or the reason that the playbook is ineligible.
     pub odds: Result<Odds, String>,
 }
 
-/// What is to be expected of a playbook.
+/// The expected performance of a playbook.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Odds {
-    /// That it succeeds.
+    /// Probability of success.
     pub chance: Chance,
-    /// How long it takes.
+    /// Expected duration.
     pub duration: Duration,
-    /// The chance less the costs, by which playbooks are ranked.
+    /// Success probability minus costs. Playbooks are ranked by this value.
     pub value: f64,
 }
 
-/// The reason for people: `0.86 ± 0.05, 41 runs in such cases`.
+/// Formats the rationale, such as `0.86 ± 0.05, 41 runs in such cases`.
 impl fmt::Display for Weighed {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match &self.odds {
@@ -124,7 +122,7 @@ impl fmt::Display for Weighed {
     }
 }
 
-/// All playbooks for a case: first those that can be chosen, the best of them first.
+/// Ranks the candidates for a case, best first and ineligible ones last.
 pub fn weigh(
     case: &Case,
     candidates: &[Candidate],
@@ -149,7 +147,7 @@ pub fn weigh(
     all
 }
 
-/// What a response costs, as a share of one that succeeds.
+/// Returns the cost of a response, relative to the value of a successful one.
 fn cost(case: &Case, candidate: &Candidate, minutes: f64) -> f64 {
     let weight = case.criticality.weight();
     HOUR * candidate.claims.hours

@@ -1,12 +1,12 @@
-//! Conditions of if and while steps: patterns of STIX, and the looser form that playbooks are
-//! written in, without brackets and with variables on both sides.
+//! Conditions of if and while steps. Accepts STIX patterns and the looser syntax common in
+//! playbooks, which omits brackets and allows variables on both sides.
 //!
 //! ```text
 //! [__status__:value = 'open' AND __score__:value > 50] OR __address__:value ISSUBSET '10.0.0.0/8'
 //! ```
 //!
-//! A variable without a value equals nothing and is neither smaller nor larger than anything.
-//! Patterns over observations in time (`FOLLOWEDBY`, `WITHIN`, `REPEATS`) are not here.
+//! An unset variable is not equal to, less than or greater than any value. Temporal operators
+//! (`FOLLOWEDBY`, `WITHIN`, `REPEATS`) are not supported.
 
 mod compare;
 mod parse;
@@ -14,41 +14,41 @@ mod parse;
 use crate::values::{self, Piece, Seen, names, pieces};
 use compare::Given;
 
-/// Bytes of a condition; people write a line or two.
+/// Maximum length of a condition. Real ones are a line or two.
 pub const CONDITION_BYTES: usize = 4 << 10;
 
-/// Parentheses, brackets and `NOT` within each other: far more than anybody reads.
+/// Maximum nesting of parentheses, brackets and `NOT`, far above any readable condition.
 pub const DEPTH: usize = 32;
 
-/// Why a condition cannot be read or does not decide.
+/// An error from parsing or evaluating a condition.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// Something else belongs here.
+    /// The condition has a syntax error.
     #[error("at character {at}: {expected}")]
     Syntax {
-        /// Characters from the beginning, from 1.
+        /// One-based character position.
         at: usize,
-        /// What belongs here.
+        /// Description of the expected input.
         expected: &'static str,
     },
-    /// Longer than [`CONDITION_BYTES`].
+    /// The condition exceeds [`MAX_CONDITION_BYTES`].
     #[error("it is longer than {CONDITION_BYTES} bytes")]
     Long,
-    /// Deeper than [`DEPTH`].
+    /// The nesting exceeds [`MAX_DEPTH`].
     #[error("it has more than {DEPTH} parentheses within each other")]
     Deep,
     /// A variable cannot be used.
     #[error(transparent)]
     Value(#[from] values::Error),
-    /// An expression that cannot be matched in bounded time, or is none.
+    /// A regular expression is invalid or cannot be matched in bounded time.
     #[error("{0:?} is no expression that can be matched in bounded time")]
     Expression(String),
-    /// `ISSUBSET` and `ISSUPERSET` compare networks.
+    /// An operand of `ISSUBSET` or `ISSUPERSET` is not a network.
     #[error("{0:?} is no network such as 10.0.0.0/8")]
     Network(String),
 }
 
-/// How two values are compared.
+/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Operator {
     Equal,
@@ -64,14 +64,14 @@ pub(crate) enum Operator {
     Superset,
 }
 
-/// A value of a condition: text in which variables may stand.
+/// An operand: text that may contain variable references.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Operand {
     text: String,
     quoted: bool,
 }
 
-/// A condition.
+/// A parsed condition.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition(Expression);
 
@@ -81,23 +81,23 @@ pub(crate) enum Expression {
     All(Vec<Expression>),
     Not(Box<Expression>),
     Exists(Operand),
-    /// A value by itself: whether it is `true`.
+    /// A bare operand, which holds if its value is `true`.
     Holds(Operand),
     Compare(Operand, Operator, Vec<Operand>),
 }
 
 impl Condition {
-    /// Reads one.
+    /// Parses a condition.
     pub fn parse(text: &str) -> Result<Self, Error> {
         parse::condition(text).map(Self)
     }
 
-    /// Whether it holds.
+    /// Evaluates the condition with the variables in `scope`.
     pub fn holds(&self, seen: &Seen<'_>) -> Result<bool, Error> {
         self.0.holds(seen)
     }
 
-    /// The variables that it looks at.
+    /// Returns the names of the referenced variables.
     pub fn variables(&self) -> Vec<&str> {
         let mut found = Vec::new();
         self.0.operands(&mut |operand| found.extend(names(&operand.text)));
@@ -144,7 +144,7 @@ impl Expression {
 }
 
 impl Operand {
-    /// Its value now; none if a variable has none.
+    /// Substitutes the variables. Returns `None` if one of them is unset.
     fn given(&self, seen: &Seen<'_>) -> Result<Option<Given>, Error> {
         let mut given = Given { text: String::new(), kind: String::new(), quoted: self.quoted };
         let pieces = pieces(&self.text);

@@ -1,7 +1,7 @@
-//! A playbook of CACAO 2.0 as typed values. What this crate does not use is kept as JSON, so that a
-//! playbook that is read and written again says the same.
+//! The CACAO 2.0 playbook model. Properties that this crate does not use are preserved as JSON, so
+//! a playbook survives a round trip.
 //!
-//! Reading is lenient; what is wrong with a playbook is told by [`crate::check`].
+//! Parsing is lenient. [`crate::check`] reports the problems in a playbook.
 
 mod command;
 mod extras;
@@ -19,89 +19,85 @@ use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use threat::Timestamp;
 
-/// What names an object of a playbook: its type, two hyphens and a UUID.
+/// The identifier of a playbook object: its type, two hyphens and a UUID.
 pub type Id = String;
 
-/// Variables by their names, such as `__address__`.
+/// Variables by name, such as `__address__`.
 pub type Variables = BTreeMap<String, Variable>;
 
-/// A playbook.
+/// A CACAO playbook.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Playbook {
-    /// All versions of a playbook have the same.
+    /// Shared by all versions of the playbook.
     pub id: Id,
-    /// For people.
     pub name: String,
-    /// What it is for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Such as `mitigation` or `notification`.
+    /// Categories such as `mitigation` or `notification`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub playbook_types: Vec<String>,
-    /// When this version was made; it tells versions apart.
+    /// Modification time, which identifies the version.
     #[serde(with = "moment")]
     pub modified: Timestamp,
-    /// Its author says that it is not to be used any more.
+    /// Whether the author has withdrawn the playbook.
     #[serde(default)]
     pub revoked: bool,
-    /// It may be started from then on.
+    /// Earliest time at which it may be started.
     #[serde(default, with = "moment::option", skip_serializing_if = "Option::is_none")]
     pub valid_from: Option<Timestamp>,
-    /// It may not be started from then on.
+    /// Time from which it may not be started.
     #[serde(default, with = "moment::option", skip_serializing_if = "Option::is_none")]
     pub valid_until: Option<Timestamp>,
-    /// From 1, the most urgent, to 100; 0 says nothing.
+    /// From 1 (most urgent) to 100, or 0 if unspecified.
     #[serde(default)]
     pub priority: u8,
-    /// How serious what it is for is, from 1 to 100; 0 says nothing.
+    /// Severity of the situation that it addresses, from 1 to 100, or 0 if unspecified.
     #[serde(default)]
     pub severity: u8,
-    /// What running it may do to the organisation, from 1 to 100; 0 is harmless or not said.
+    /// Potential business impact of running it, from 1 to 100, or 0 if harmless or unspecified.
     #[serde(default)]
     pub impact: u8,
-    /// Variables that all steps see.
+    /// Variables visible to all steps.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub playbook_variables: Variables,
-    /// The step that a run begins with.
+    /// The first step of a run.
     pub workflow_start: Id,
-    /// The step that follows a failure for which no step is named.
+    /// The step that handles otherwise unhandled failures.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub workflow_exception: Option<Id>,
-    /// All steps.
     pub workflow: BTreeMap<Id, Step>,
-    /// Who may act.
+    /// The agents that execute commands.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub agent_definitions: BTreeMap<Id, Agent>,
-    /// What may be acted upon.
+    /// The targets of commands.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub target_definitions: BTreeMap<Id, Target>,
-    /// How agents and targets are logged on to.
+    /// Credentials for agents and targets.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub authentication_info_definitions: BTreeMap<Id, Authentication>,
-    /// What extensions say of the whole playbook, by the id of their definition.
+    /// Playbook-level extensions, keyed by definition ID.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub playbook_extensions: Map<String, Value>,
-    /// Everything else, as it was.
+    /// All other properties, unchanged.
     #[serde(flatten)]
     pub rest: Map<String, Value>,
 }
 
-/// A variable as it is declared, and while a playbook runs.
+/// A variable declaration and its current value.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Variable {
-    /// One of the 15 types of CACAO, such as `ipv4-addr`.
+    /// One of the 15 CACAO types, such as `ipv4-addr`.
     #[serde(rename = "type")]
     pub kind: String,
-    /// What it is for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Always text; none as long as it is not known.
+    /// The value as a string, or `None` while unset.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub value: Option<String>,
-    /// It keeps the value that it begins with.
+    /// Whether steps are forbidden to change the value.
     #[serde(default)]
     pub constant: bool,
-    /// Its value comes from whoever starts the playbook.
+    /// Whether the caller supplies the value.
     #[serde(default)]
     pub external: bool,
 }

@@ -1,6 +1,11 @@
-//! Response to threats: playbooks, their runs, which one to choose, and what none may do.
+//! Automated response: parses and validates CACAO playbooks, interprets them, selects the best one
+//! for a finding, and enforces the safety policy.
 //!
-//! Pure: the node persists runs, performs what they ask for and tells them what came of it.
+//! The crate is sans-I/O. The node persists runs, performs the I/O that they request and feeds the
+//! results back.
+//!
+//! Start with [`document`] for the playbook model and [`run`] for the interpreter. [`actions`]
+//! turns a run's action requests into calls to firewalls and other actuators.
 
 pub mod actions;
 pub mod check;

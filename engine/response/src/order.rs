@@ -1,28 +1,27 @@
-//! An order: one command for one agent, as a run gives it to whoever acts.
+//! Action requests, which a run issues to have one agent execute one command.
 
 use crate::document::{Agent, Command, Target};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 use threat::{Text, Timestamp};
 
-/// What makes an order the same order: 32 hexadecimal digits that the same step of the same run and
-/// the same round has, whatever restarts. Who acts does so once for each.
+/// The idempotency key of an action request: 32 hex digits derived from the run, step and loop
+/// iteration. It is stable across restarts, and actuators apply each key once.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Key(Text);
 
 impl Key {
-    /// The key of these words.
+    /// Derives a key by hashing `parts`.
     pub fn of(words: &[&str]) -> Self {
         let mut hash = blake3::Hasher::new();
         for word in words {
-            // With its length, so that no two lists of words are the same bytes.
+            // The length prefix makes the encoding unambiguous.
             hash.update(&(word.len() as u64).to_le_bytes()).update(word.as_bytes());
         }
         Self(Text::from(&hash.finalize().to_hex()[..32]))
     }
 
-    /// Its digits.
     pub fn as_str(&self) -> &str {
         &self.0
     }
@@ -34,17 +33,15 @@ impl fmt::Display for Key {
     }
 }
 
-/// An order.
+/// A request for one agent to execute one command.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Order {
-    /// What makes it the same order when it is given again.
+    /// Identifies the request when it is reissued.
     pub key: Key,
-    /// What to do; variables are filled in.
+    /// The command, with its variables substituted.
     pub command: Command,
-    /// Who does it.
     pub agent: Agent,
-    /// Upon what.
     pub target: Option<Target>,
-    /// The run takes it for unanswered from then on.
+    /// The time at which the run treats the request as unanswered.
     pub deadline: Timestamp,
 }

@@ -1,13 +1,13 @@
-//! The run of a playbook: a machine that says what to do and is told what came of it.
+//! A playbook run, as a state machine that consumes inputs and emits effects.
 //!
-//! It is stored whole, as JSON, before its effects are performed. After a crash it is told
-//! [`Input::Restarted`] and says again what is not answered yet, with the same keys. What may have
-//! been done is never done again by itself: a person decides.
+//! The whole run is persisted as JSON before its effects are performed. After a crash, it receives
+//! [`RunInput::Restarted`] and re-emits all unanswered effects with the same keys. An action with
+//! an unknown outcome is never repeated automatically; a person decides.
 //!
-//! A step that fails leads to its `on_failure`. Without one it leads to its `on_completion`, and
-//! the run ends as a failure all the same. Without either it fails what is around it, and at last
-//! the playbook, whose `workflow_exception` then comes. A run that is stopped undoes its effects,
-//! the last one first.
+//! A failed step continues at its `on_failure`. If it has none, it continues at its
+//! `on_completion`, and the run still ends as a failure. If it has neither, the failure propagates
+//! to the enclosing step and finally to the playbook, which runs its `workflow_exception`. A
+//! stopped run undoes its effects in reverse order.
 
 mod acting;
 mod approving;
@@ -31,127 +31,115 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use threat::{Text, Timestamp};
 
-/// Seconds that whoever acts has for an order whose step says nothing: isolating a host through an
-/// interface that is polled takes minutes.
+/// Default timeout of an action, in seconds. Isolating a host through a polled interface takes
+/// minutes.
 pub const ACTION_SECS: f64 = 600.0;
 
-/// Seconds that a person has, if a step says nothing: until the same shift of the next day.
+/// Default timeout for a person, in seconds: until the same shift on the next day.
 pub const PERSON_SECS: f64 = 86_400.0;
 
-/// Seconds that a step may wait or take at most, whatever it says: a week.
+/// Upper limit on any step delay or timeout, in seconds: one week.
 pub const LONGEST_SECS: f64 = 604_800.0;
 
-/// Rounds of a loop. One that asks each half minute for the end of something has 50 minutes.
+/// Maximum iterations of a loop. A loop that polls every 30 seconds can wait for 50 minutes.
 pub const ROUNDS: u32 = 100;
 
-/// Steps of a run, each round of a loop counted: all of it is stored after each.
+/// Maximum steps per run, counting every loop iteration. The whole run is persisted after each
+/// step.
 pub const STEPS: usize = 2_000;
 
-/// What happened.
+/// An event delivered to a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Input {
-    /// An order was carried out, and it was checked that it was.
+    /// An action was executed and verified.
     Done {
-        /// The order.
         key: Key,
-        /// What the agent said, for the variables of the playbook: each takes the field of its name
-        /// if this is a JSON object, and a single one takes all.
+        /// The agent's output, assigned to the step's `out_args`. If it is a JSON object, each
+        /// variable takes the field of the same name. Otherwise a single variable takes the whole
+        /// output.
         output: String,
     },
-    /// An order was not carried out.
+    /// An action failed without effect.
     Failed {
-        /// The order.
         key: Key,
-        /// Why.
         reason: String,
     },
-    /// An order may or may not have been carried out.
+    /// The outcome of an action is unknown.
     Unknown {
-        /// The order.
         key: Key,
-        /// What is known.
         reason: String,
     },
-    /// A person answered a question.
+    /// A user answered a question.
     Answered {
-        /// The question.
         key: Key,
-        /// Who.
         by: Text,
-        /// What.
         answer: Answer,
     },
-    /// An effect is undone.
+    /// An action's effect was undone.
     Undone {
-        /// The order that had it.
         key: Key,
     },
-    /// An effect cannot be undone.
+    /// An action's effect could not be undone.
     Stays {
-        /// The order that had it.
         key: Key,
-        /// Why.
         reason: String,
     },
-    /// It is the time that was asked for, or later.
+    /// The requested wake-up time has been reached.
     Woken,
-    /// Somebody stops the run, or undoes one that has ended.
+    /// A user stops the run, or undoes a finished one.
     Stopped {
-        /// Who.
         by: Text,
     },
-    /// The run was read from where it is stored; what was under way may be lost.
+    /// The run was restored from storage, and in-flight work may have been lost.
     Restarted,
 }
 
-/// What is to be done now.
+/// An instruction from a run to its caller.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Effect {
-    /// Carry out an order.
+    /// Execute an action.
     Do(Order),
-    /// Ask a person.
+    /// Ask a user.
     Ask(Question),
-    /// Undo what an order did.
+    /// Undo an action.
     Undo(Undo),
-    /// Say [`Input::Woken`] then. The last time that was told counts.
+    /// Deliver [`RunInput::Woken`] at this time. Replaces any earlier wake-up time.
     WakeAt(Timestamp),
-    /// The run is over.
+    /// The run has ended.
     Ended(Outcome),
 }
 
-/// How a run ended.
+/// The final result of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Outcome {
-    /// All went well, or what failed had a step for it.
+    /// Every step succeeded or had its failure handled.
     Succeeded,
-    /// Something failed.
+    /// A step failed and was not handled.
     Failed {
-        /// What.
         reason: String,
     },
-    /// It was stopped and its effects are undone.
+    /// The run was stopped and rolled back.
     Stopped {
-        /// Who stopped it.
         by: Text,
-        /// Orders whose effect may still be there.
+        /// Actions whose effects may remain.
         left: Vec<Key>,
     },
 }
 
-/// A playbook that is run, with its variables: the one that was started, or one that a step calls.
+/// One playbook invocation and its variables: the top-level playbook or one called by a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 struct Scope {
-    /// In [`Run::playbooks`].
+    /// Key into [`Run::playbooks`].
     playbook: String,
     variables: Variables,
-    /// Its `workflow_exception` was begun.
+    /// Whether its `workflow_exception` has started.
     excepted: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 enum State {
     Going,
-    /// Effects are being undone; what is under way may be answered until then.
+    /// The run is rolling back. In-flight actions are awaited until `until`.
     Stopping {
         by: Text,
         until: Timestamp,
@@ -159,26 +147,25 @@ enum State {
     Over(Outcome),
 }
 
-/// A run.
+/// The state of one playbook run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Run {
     id: Text,
-    /// The playbook and all that it calls.
+    /// The top-level playbook and all playbooks that it calls.
     playbooks: BTreeMap<String, Arc<Playbook>>,
     scopes: Vec<Scope>,
-    /// In the order in which they began; what is around a task comes before it.
+    /// In start order, so a parent precedes its children.
     tasks: Vec<Task>,
     orders: Vec<Given>,
-    /// Steps for which people have to agree, beside those that say so.
+    /// Steps that require approval in addition to those that declare it.
     approve: BTreeSet<Id>,
     state: State,
-    /// The time that was told last.
+    /// The most recently requested wake-up time.
     wake: Option<Timestamp>,
 }
 
 impl Run {
-    /// Tells the run what happened. What does not fit, such as an answer that was given already,
-    /// changes nothing.
+    /// Applies an input and returns the resulting effects. Stale or duplicate inputs are ignored.
     pub fn step(&mut self, now: Timestamp, input: Input) -> Vec<Effect> {
         let mut effects = Vec::new();
         let restarted = input == Input::Restarted;
@@ -211,7 +198,7 @@ impl Run {
         effects
     }
 
-    /// Goes on as far as it can without an answer.
+    /// Advances the run until it must wait for an input.
     fn settle(
         &mut self,
         now: Timestamp,
@@ -232,12 +219,11 @@ impl Run {
         self.tell_wake(effects);
     }
 
-    /// What names this run.
     pub fn id(&self) -> &str {
         &self.id
     }
 
-    /// How it ended, if it did.
+    /// Returns the outcome if the run has ended.
     pub const fn outcome(&self) -> Option<&Outcome> {
         match &self.state {
             State::Over(outcome) => Some(outcome),
@@ -245,17 +231,17 @@ impl Run {
         }
     }
 
-    /// The playbook and all that it calls.
+    /// Returns the top-level playbook and all playbooks that it calls.
     pub fn playbooks(&self) -> impl Iterator<Item = &Playbook> {
         self.playbooks.values().map(Arc::as_ref)
     }
 
-    /// The variables of the playbook as they are now.
+    /// Returns the current variables of the top-level playbook.
     pub fn variables(&self) -> &Variables {
         &self.scopes[0].variables
     }
 
-    /// All orders that were given, in this order, with what came of them.
+    /// Returns all issued actions and their statuses, in issue order.
     pub fn orders(&self) -> &[Given] {
         &self.orders
     }
@@ -275,12 +261,12 @@ impl Run {
     }
 }
 
-/// Milliseconds of a step as seconds; zero says nothing.
+/// Converts a step's milliseconds to seconds. Zero means unspecified.
 fn secs(millis: Option<u64>) -> Option<f64> {
     millis.filter(|millis| *millis > 0).map(|millis| millis as f64 / 1e3)
 }
 
-/// A time some seconds later, at most [`LONGEST_SECS`].
+/// Returns `now` plus `secs`, capped at [`MAX_WAIT_SECS`].
 fn later(now: Timestamp, secs: f64) -> Timestamp {
     now.plus_secs(secs.min(LONGEST_SECS))
 }

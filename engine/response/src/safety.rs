@@ -1,8 +1,8 @@
-//! What no response may do, whatever a playbook says. It is asked before each effect, and never
-//! before one is undone.
+//! The safety policy, which overrides every playbook. It is checked before each effect and never
+//! before an undo.
 //!
-//! Actuators do not apply their own lists to what they are told from outside, so this list is ours.
-//! Names are not resolved here: who resolves one asks again with its addresses.
+//! Actuators do not apply their own allowlists to external commands, so Watchfire needs its own.
+//! Names are not resolved here; a caller that resolves one must check its addresses too.
 
 mod address;
 mod budget;
@@ -22,7 +22,7 @@ use std::fmt;
 use std::net::IpAddr;
 use threat::Text;
 
-/// Accounts without which nobody gets in any more, or a domain stops; by name, in lower case.
+/// Lowercase names of accounts whose loss would lock everyone out or break a domain.
 const ACCOUNTS: [&str; 10] = [
     "root",
     "administrator",
@@ -36,20 +36,20 @@ const ACCOUNTS: [&str; 10] = [
     "toor",
 ];
 
-/// What an effect would reach: whom it locks out, cuts off or blocks. Whom a request is sent to is
-/// not meant; a gateway may be told to block somebody, and never be blocked.
+/// A resource that an effect would lock, isolate or block. This is not the recipient of the
+/// request: a gateway may be instructed to block others while being protected itself.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Touch {
-    /// One address.
+    /// A single address.
     Address(IpAddr),
     /// All addresses of a network.
     Network(IpNet),
     /// An account: `anna`, `CORP\anna`, `anna@corp.example` or a Windows SID.
     Account(Text),
-    /// A host by its name or address.
+    /// A host, by name or address.
     Host(Text),
-    /// What is behind a URL.
+    /// The host behind a URL.
     Url(Text),
 }
 
@@ -68,39 +68,41 @@ impl fmt::Display for Touch {
     }
 }
 
-/// What a site protects, and how much a response may do there.
+/// A site's protected resources and its limits on responses.
 ///
-/// An entry of a list is an address, a network or the name of a host.
+/// Each list entry is an address, a network or a host name.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Policy {
-    /// Where the people work from who run this site. Blocked, they could not take it back.
+    /// The operators' own addresses. If these were blocked, the operators could not undo the block.
     pub operators: Vec<Entry>,
-    /// The nodes of this cluster and what they need, such as a mail server that tells of findings.
+    /// The cluster's nodes and their dependencies, such as the mail server for notifications.
     pub nodes: Vec<Entry>,
     /// Gateways and routers.
     pub gateways: Vec<Entry>,
-    /// Proxies, load balancers and mail relays: logs show their address in the place of others'.
+    /// Proxies, load balancers and mail relays, whose addresses appear in logs in place of the
+    /// clients'.
     pub proxies: Vec<Entry>,
-    /// Name servers.
+    /// DNS resolvers.
     pub resolvers: Vec<Entry>,
-    /// Machines through which responses act: blocked, they could not be told to end it. Those of
-    /// the configured actuators are added by themselves.
+    /// Machines that execute responses. If these were blocked, they could not receive an undo.
+    /// Configured actuators are added automatically.
     pub actuators: Vec<Entry>,
-    /// Whatever else must stay reachable: domain controllers, partners, exits that many share.
+    /// Anything else that must stay reachable, such as domain controllers, partners and shared
+    /// egress addresses.
     pub others: Vec<Entry>,
-    /// Accounts that are never locked, beside those that every system needs (`root`,
-    /// `Administrator`, `krbtgt` and the like). Service accounts belong here.
+    /// Accounts that are never locked, such as service accounts. Built-in system accounts (`root`,
+    /// `Administrator`, `krbtgt` and others) are protected by default.
     pub accounts: Vec<Text>,
-    /// Accounts that may be locked although every system needs them.
+    /// Built-in system accounts that may be locked anyway.
     pub lockable: Vec<Text>,
-    /// The shortest prefix of an IPv4 network that may be blocked: 32 is one address.
+    /// Shortest IPv4 prefix that may be blocked. 32 is a single address.
     pub ipv4_prefix: u8,
-    /// The shortest prefix of an IPv6 network that may be blocked: 64 is what one customer has.
+    /// Shortest IPv6 prefix that may be blocked. 64 is one customer's network.
     pub ipv6_prefix: u8,
-    /// How many effects all runs together may have in an hour.
+    /// Maximum effects per hour across all runs.
     pub effects_per_hour: u32,
-    /// How many effects the runs of one playbook may have in an hour.
+    /// Maximum effects per hour for each playbook.
     pub effects_per_playbook: u32,
 }
 
@@ -118,66 +120,64 @@ impl Default for Policy {
             lockable: Vec::new(),
             ipv4_prefix: 32,
             ipv6_prefix: 64,
-            // A person can still look at as many, and take them back, within that hour.
+            // An operator can still review and undo this many within the hour.
             effects_per_hour: 100,
             effects_per_playbook: 40,
         }
     }
 }
 
-/// Why a response may not do something.
+/// The reason that the safety policy forbids an action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Refusal {
-    /// The site protects it.
+    /// The resource is on one of the site's protected lists.
     #[error("{touch} is protected: `{list}` of the safety policy has {entry}")]
     Protected {
-        /// What would have been reached.
+        /// The affected resource.
         touch: String,
-        /// The list of the policy.
+        /// Name of the policy list.
         list: String,
-        /// Its entry.
+        /// The matching entry.
         entry: String,
     },
-    /// Nobody's, or needed by every machine.
+    /// The resource is reserved or essential to every system.
     #[error("{touch} is never touched: {entry} is {what}")]
     Never {
-        /// What would have been reached.
+        /// The affected resource.
         touch: String,
-        /// The network or the name that it falls under.
+        /// The matching built-in network or name.
         entry: String,
-        /// What that is.
+        /// Description of that entry.
         what: String,
     },
-    /// More addresses than one response may reach.
+    /// The network is larger than a response may affect.
     #[error("{network} is too large: `{field}` of the safety policy allows /{prefix} and smaller")]
     TooLarge {
-        /// The network.
         network: IpNet,
-        /// The field of the policy.
+        /// Name of the policy setting.
         field: String,
-        /// Its value.
         prefix: u8,
     },
-    /// It cannot be told what would be reached.
+    /// The affected resource cannot be determined.
     #[error("{0} is neither a name nor an address, so it cannot be told what would be reached")]
     Unclear(String),
-    /// As many effects as an hour may have.
+    /// The hourly effect budget is exhausted.
     #[error(
         "{effects} effects in the last hour are all that `{field}` of the safety policy allows"
     )]
     Spent {
-        /// How many.
         effects: u32,
-        /// The field of the policy.
+        /// Name of the policy setting.
         field: String,
     },
 }
 
 impl Policy {
-    /// Whether a response may reach `touch`.
+    /// Checks whether a response may affect `resource`.
     ///
     /// # Errors
-    /// Any [`Refusal`] but [`Refusal::Spent`], which is the [`Budget`]'s.
+    /// Returns any [`PolicyViolation`] except [`PolicyViolation::Spent`], which comes from the
+    /// [`EffectBudget`].
     pub fn check(&self, touch: &Touch) -> Result<(), Refusal> {
         match touch {
             Touch::Address(address) => self.check_network(touch, address::network_of(*address)),
@@ -191,12 +191,13 @@ impl Policy {
         }
     }
 
-    /// What is protected by a name alone. Who looks them up adds their addresses.
+    /// Returns the protected host names. A caller that resolves them should add their addresses to
+    /// the policy.
     pub fn names(&self) -> impl Iterator<Item = &str> {
         self.lists().into_iter().flat_map(|(_, entries)| entries).filter_map(Entry::name)
     }
 
-    /// The lists of addresses and hosts with the names of their fields.
+    /// Returns the address and host lists with their field names.
     fn lists(&self) -> [(&'static str, &[Entry]); 7] {
         [
             ("operators", &self.operators),
@@ -209,7 +210,7 @@ impl Policy {
         ]
     }
 
-    /// Refuses when an entry of a list is among what `holds` is true for.
+    /// Fails if any list entry satisfies `is_match`.
     fn check_lists(&self, touch: &Touch, holds: impl Fn(&Entry) -> bool) -> Result<(), Refusal> {
         for (list, entries) in self.lists() {
             if let Some(entry) = entries.iter().find(|entry| holds(entry)) {
@@ -223,7 +224,7 @@ impl Policy {
         Ok(())
     }
 
-    /// Whether a response may reach as many addresses.
+    /// Checks that `network` is within the size limit.
     pub(crate) fn check_size(&self, network: IpNet) -> Result<(), Refusal> {
         let (field, prefix) = match network {
             IpNet::V4(_) => ("ipv4_prefix", self.ipv4_prefix),
@@ -235,7 +236,7 @@ impl Policy {
         Ok(())
     }
 
-    /// Refuses a network of any size in which the site protects an address.
+    /// Fails if `network`, whatever its size, contains a protected address.
     pub(crate) fn check_listed(&self, network: IpNet) -> Result<(), Refusal> {
         self.check_lists(&Touch::Network(network), |entry| entry.meets(network))
     }
@@ -300,19 +301,19 @@ impl Policy {
                 what: "an account that every system needs".to_owned(),
             });
         }
-        // The account of a machine in a domain: without it the machine is out.
+        // Locking a domain machine account would cut off that machine.
         bare.strip_suffix('$').map_or(Ok(()), |host| self.check_lists(touch, |e| e.is_host(host)))
     }
 }
 
-/// The account without its domain, in lower case.
+/// Returns the lowercase account name without its domain.
 fn bare_account(name: &str) -> String {
     let local = name.rsplit('\\').next().unwrap_or_default();
     local.split('@').next().unwrap_or_default().trim().to_lowercase()
 }
 
-/// Whether a SID in lower case is of the system itself, the first administrator or the account that
-/// signs a domain's tickets.
+/// Returns whether a lowercase SID belongs to a system service, the built-in administrator or
+/// `krbtgt`.
 fn is_system_sid(name: &str) -> bool {
     let is_domain = name.starts_with("s-1-5-21-");
     matches!(name, "s-1-5-18" | "s-1-5-19" | "s-1-5-20")

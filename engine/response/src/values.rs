@@ -1,7 +1,7 @@
-//! Values of variables: their 15 types, where they are seen from, and how they get into commands.
+//! Playbook variables: their 15 types, scoping, and substitution into commands.
 //!
-//! A value is data. In the text of a command it never becomes syntax: what would is quoted as the
-//! place where it stands wants it, and refused where no quoting is safe.
+//! A value is always data and never becomes command syntax. It is escaped for its context, or
+//! rejected if no escaping is safe.
 
 mod fill;
 mod form;
@@ -12,11 +12,11 @@ pub use fill::{command, target, texts};
 use crate::document::{Variable, Variables};
 use std::net::{Ipv4Addr, Ipv6Addr};
 
-/// Bytes of a value: an answer of some API fits in, and a run that is stored after each step stays
-/// small.
+/// Maximum size of a value. It fits a typical API response while limiting the size of a run, which
+/// is persisted after each step.
 pub const VALUE_BYTES: usize = 64 << 10;
 
-/// The types of variables.
+/// The CACAO variable types.
 pub const KINDS: [&str; 15] = [
     "bool",
     "dictionary",
@@ -35,33 +35,33 @@ pub const KINDS: [&str; 15] = [
     "uuid",
 ];
 
-/// Why a value cannot be used.
+/// The reason that a value cannot be used.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// Not declared where it is used.
+    /// The variable is not declared in this scope.
     #[error("variable {0} is not declared here")]
     Undeclared(String),
-    /// Declared, and nothing has set it.
+    /// The variable is declared but unset.
     #[error("variable {0} has no value yet")]
     Empty(String),
-    /// Its type is none of [`KINDS`].
+    /// The variable's type is not one of [`VARIABLE_TYPES`].
     #[error("variable {0} has the unknown type {1}")]
     Kind(String, String),
-    /// The value is not of its type.
+    /// The value does not match the variable's type.
     #[error("the value of {0} is no {1}")]
     Misfit(String, String),
-    /// Longer than [`VALUE_BYTES`].
+    /// The value exceeds [`MAX_VALUE_BYTES`].
     #[error("the value of {0} is longer than {VALUE_BYTES} bytes")]
     Long(String),
-    /// It would be more than data where it stands.
+    /// The value cannot be escaped safely in its context.
     #[error("the value of {0} cannot stand in this command: {1}")]
     Unsafe(String, &'static str),
-    /// Text in base64 that is none.
+    /// A base64 property is malformed.
     #[error("{0} is not base64")]
     Base64(&'static str),
 }
 
-/// Whether a text is a value of this variable.
+/// Checks that `text` is a valid value of type `kind` for the variable `name`.
 pub fn fits(name: &str, kind: &str, text: &str) -> Result<(), Error> {
     let hex = |digits: usize| {
         let all = text.bytes().all(|b| b.is_ascii_hexdigit());
@@ -110,17 +110,17 @@ pub fn fits(name: &str, kind: &str, text: &str) -> Result<(), Error> {
     }
 }
 
-/// The variables that are seen from a step, the nearest first.
+/// The variables visible to a step, innermost scope first.
 #[derive(Clone, Debug, Default)]
 pub struct Seen<'a>(pub Vec<&'a Variables>);
 
 impl<'a> Seen<'a> {
-    /// The nearest variable of this name.
+    /// Returns the innermost variable called `name`.
     pub fn get(&self, name: &str) -> Option<&'a Variable> {
         self.0.iter().find_map(|variables| variables.get(name))
     }
 
-    /// It, if it has a value.
+    /// Returns the variable and its value, or an error if it is undeclared or unset.
     fn known(&self, name: &str) -> Result<(&'a Variable, &'a str), Error> {
         let variable = self.get(name).ok_or_else(|| Error::Undeclared(name.into()))?;
         let value = variable.value.as_deref().ok_or_else(|| Error::Empty(name.into()))?;
@@ -128,19 +128,19 @@ impl<'a> Seen<'a> {
     }
 }
 
-/// A piece of a text with variables in it.
+/// A segment of a template string.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Piece<'a> {
-    /// Text as its author wrote it.
+    /// Literal text.
     Text(&'a str),
-    /// The value of the variable of this name.
+    /// A reference to the named variable.
     Value(&'a str),
 }
 
-/// What follows the name of a variable where its value is meant.
+/// The suffix that turns a variable name into a reference.
 const VALUE: &str = ":value";
 
-/// The pieces of a text; `__name__:value` is a value.
+/// Splits a template into literal text and `__name__:value` references.
 pub fn pieces(text: &str) -> Vec<Piece<'_>> {
     let mut pieces = Vec::new();
     let (mut from, mut at) = (0, 0);
@@ -166,7 +166,7 @@ pub fn pieces(text: &str) -> Vec<Piece<'_>> {
     pieces
 }
 
-/// The names of the variables whose values a text wants.
+/// Returns the names of the variables that a template references.
 pub fn names(text: &str) -> impl Iterator<Item = &str> {
     pieces(text).into_iter().filter_map(|piece| match piece {
         Piece::Value(name) => Some(name),

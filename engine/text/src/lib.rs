@@ -14,7 +14,7 @@ use threat::{Severity, Timestamp};
 /// Event times before 1971 come from captures whose clock starts at zero.
 const RELATIVE_BEFORE_SECS: i64 = 31_536_000;
 
-/// A point of time: RFC 3339 UTC to the second, or `+123.4 s` on a relative clock.
+/// Formats a time as RFC 3339 UTC with second precision, or as `+123.4 s` on a relative clock.
 pub fn time(t: Timestamp) -> String {
     if t.secs() < RELATIVE_BEFORE_SECS {
         return format!("{:+.1} s", t.secs_f64());
@@ -23,7 +23,7 @@ pub fn time(t: Timestamp) -> String {
         .map_or_else(|_| format!("{:+.1} s", t.secs_f64()), |i| i.to_string())
 }
 
-/// A span of time; the day is said once when both ends share it.
+/// Formats a time range, omitting the second date if both ends are on the same day.
 pub fn span(from: Timestamp, to: Timestamp) -> String {
     let (a, b) = (time(from), time(to));
     if a == b {
@@ -35,7 +35,7 @@ pub fn span(from: Timestamp, to: Timestamp) -> String {
     }
 }
 
-/// A length of time with its two greatest units.
+/// Formats a duration using its two largest units.
 pub fn duration(secs: f64) -> String {
     if !secs.is_finite() || secs < 0.0 {
         return "unknown".to_owned();
@@ -55,12 +55,12 @@ pub fn duration(secs: f64) -> String {
     }
 }
 
-/// A count with its noun.
+/// Formats a count with the singular or plural noun.
 pub fn plural(n: u64, one: &str, many: &str) -> String {
     format!("{} {}", number(n), if n == 1 { one } else { many })
 }
 
-/// Bytes in binary units.
+/// Formats a byte count in binary units.
 pub fn bytes(n: u64) -> String {
     let mut value = n as f64;
     for unit in ["B", "KiB", "MiB", "GiB"] {
@@ -72,7 +72,7 @@ pub fn bytes(n: u64) -> String {
     format!("{value:.1} TiB")
 }
 
-/// A share of a whole in per cent; small ones keep their meaning.
+/// Formats a ratio as a percentage, without rounding near-extreme values to 0% or 100%.
 pub fn percent(part: u64, whole: u64) -> String {
     if whole == 0 {
         return "–".to_owned();
@@ -86,8 +86,9 @@ pub fn percent(part: u64, whole: u64) -> String {
     }
 }
 
-/// Text from outside made visible: control characters as their pictures, characters that hide or
-/// turn text (bidirectional controls, zero-width) as their code points. Spaces and text stay.
+/// Sanitizes untrusted text for display. Control characters become Unicode control pictures;
+/// bidirectional controls and zero-width characters become code point escapes. Other characters are
+/// unchanged.
 pub fn visible(text: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for c in text.chars() {
@@ -106,12 +107,12 @@ pub fn visible(text: &str) -> String {
     out
 }
 
-/// A raw record made visible; its tabs stay, since they set its fields apart.
+/// Sanitizes a raw record like [`visible`], but preserves the tabs that separate its fields.
 pub fn visible_record(text: &str) -> String {
     text.split('\t').map(visible).collect::<Vec<_>>().join("\t")
 }
 
-/// At most `max` characters, with an ellipsis for what is cut.
+/// Truncates `text` to at most `max` characters, ending with an ellipsis if it was shortened.
 pub fn cut(text: &str, max: usize) -> String {
     if text.chars().count() <= max {
         return text.to_owned();
@@ -121,7 +122,7 @@ pub fn cut(text: &str, max: usize) -> String {
     out
 }
 
-/// A severity's name for a class attribute or a key.
+/// Returns the lowercase severity name, for use as a CSS class or key.
 pub const fn severity_key(s: Severity) -> &'static str {
     match s {
         Severity::Informational => "informational",

@@ -1,6 +1,6 @@
-//! Numbers as a person reads them.
+//! Human-readable number formatting.
 
-/// A whole number with thousands set apart.
+/// Formats an integer with thousands separators.
 pub fn number(n: u64) -> String {
     let digits = n.to_string();
     let mut out = String::with_capacity(digits.len() + digits.len() / 3);
@@ -13,7 +13,7 @@ pub fn number(n: u64) -> String {
     out
 }
 
-/// A measured value with about four digits.
+/// Formats a measurement with about four significant digits.
 pub fn value(v: f32) -> String {
     let a = v.abs();
     match v {
@@ -29,7 +29,7 @@ pub fn value(v: f32) -> String {
     }
 }
 
-/// A share from 0 to 1 in per cent; small ones keep their meaning.
+/// Formats a fraction as a percentage, without rounding small values to zero.
 pub fn share(p: f64) -> String {
     match p * 100.0 {
         p if p <= 0.0 => "0%".to_owned(),
@@ -39,7 +39,7 @@ pub fn share(p: f64) -> String {
     }
 }
 
-/// A probability as "1 in N", N with two digits; a likely one in per cent.
+/// Formats a probability as "1 in N" with two significant digits, or as a percentage if it is high.
 pub fn one_in(p: f64) -> String {
     let n = 1.0 / p.max(1e-15);
     if n < 1.5 {
@@ -49,7 +49,7 @@ pub fn one_in(p: f64) -> String {
     format!("1 in {}", number(((n / unit).round() * unit) as u64))
 }
 
-/// `a, b and c`.
+/// Formats a list as `a, b and c`.
 pub fn list(items: &[String]) -> String {
     match items {
         [] => String::new(),

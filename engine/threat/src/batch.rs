@@ -1,36 +1,36 @@
-//! Events on their way: a decoded batch, shared by reference by everything that looks at it.
+//! Batches of decoded events, which the pipeline stages share by reference.
 
 use crate::{Event, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use std::ops::Range;
 use std::sync::{Arc, PoisonError, RwLock};
 
-/// A source of this node, by its place in the configuration.
+/// The index of a source in this node's configuration.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct SourceId(pub u32);
 
-/// The names of a node's sources, by id; shared, since a source may come while the node runs.
+/// The names of a node's sources, by ID. Clones share the table, because sources can be added at
+/// runtime.
 #[derive(Clone, Debug, Default)]
 pub struct SourceNames(Arc<RwLock<Vec<Text>>>);
 
 impl SourceNames {
-    /// The name of a source.
     pub fn get(&self, id: SourceId) -> Option<Text> {
-        // Nothing panics while it is held.
+        // No code panics while holding the lock.
         let names = self.0.read().unwrap_or_else(PoisonError::into_inner);
         names.get(id.0 as usize).cloned()
     }
 
-    /// Gives a source the next id. Whoever adds bounds how many there are.
+    /// Registers a source and returns its ID. The caller must bound the number of sources.
     pub fn add(&self, name: Text) -> SourceId {
         let mut names = self.0.write().unwrap_or_else(PoisonError::into_inner);
         names.push(name);
         SourceId(names.len() as u32 - 1)
     }
 
-    /// Gives the id of a source that is known no more to another.
+    /// Reassigns the ID of a removed source to `name`.
     pub fn rename(&self, id: SourceId, name: Text) {
         let mut names = self.0.write().unwrap_or_else(PoisonError::into_inner);
         if let Some(known) = names.get_mut(id.0 as usize) {
@@ -45,23 +45,23 @@ impl FromIterator<Text> for SourceNames {
     }
 }
 
-/// What intake did with a source's records. `read = events + quarantined + comments` holds exactly.
+/// The record counts of a source, where `read = events + quarantined + comments`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct IntakeCounts {
-    /// Records read: lines, or rows.
+    /// Lines or rows read.
     pub read: u64,
     /// Records that became events.
     pub events: u64,
-    /// Records set aside as malformed.
+    /// Records quarantined as malformed.
     pub quarantined: u64,
     /// Header, comment and blank lines.
     pub comments: u64,
-    /// Bytes of all of these.
+    /// The total size of all records read.
     pub bytes: u64,
 }
 
 impl IntakeCounts {
-    /// The law of intake: nothing is lost unseen.
+    /// Returns whether every record read is accounted for.
     pub const fn balanced(&self) -> bool {
         self.read == self.events + self.quarantined + self.comments
     }
@@ -76,43 +76,41 @@ impl IntakeCounts {
     }
 }
 
-/// At most [`BATCH_EVENTS`](crate::limits::BATCH_EVENTS) events of one source, in its order; on
-/// the way to shards, several such batches that are [joined](Self::join).
+/// Up to [`MAX_BATCH_EVENTS`](crate::limits::MAX_BATCH_EVENTS) events from one source, in source
+/// order. Several batches may be [joined](Self::join) before dispatch to the shards.
 #[derive(Clone, Debug, Default)]
 pub struct EventBatch {
-    /// Where they came from.
     pub source: SourceId,
-    /// Which of the files that a followed log is made of: `end_offset` counts within it.
+    /// The file, among the files of a followed log, to which `end_offset` refers.
     pub segment: u64,
-    /// Grows by one with every batch of the node; verdicts are folded in this order.
+    /// The node-wide sequence number. Verdicts are folded in this order.
     pub sequence: u64,
-    /// The events. An event's `raw` range points into `bytes`.
+    /// The events, whose `raw` ranges point into `bytes`.
     pub events: Vec<Event>,
-    /// The raw records of the events, without their line ends.
+    /// The raw records, without line terminators.
     pub bytes: Vec<u8>,
-    /// The source's byte offset after the last record that this batch accounts for.
+    /// The source's byte offset after the last record that this batch covers.
     pub end_offset: u64,
     /// The source's counts up to `end_offset`.
     pub counts: IntakeCounts,
-    /// The batches that it was made of, numbered from `sequence` on; none if it is one alone.
+    /// The batches joined into this one, numbered from `sequence`. Empty if none were joined.
     pub joined: Vec<Span>,
 }
 
-/// Where a batch is from, and where its events are among those that it was joined with.
+/// The origin of one batch and the range of its events within a joined batch.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Span {
-    /// Its source.
     pub source: SourceId,
-    /// The segment of that.
+    /// The segment of the source.
     pub segment: u64,
-    /// The segment's offset after it.
+    /// The offset in the segment after this batch.
     pub end_offset: u64,
-    /// The places of its events.
+    /// The indices of the batch's events.
     pub rows: Range<u32>,
 }
 
 impl EventBatch {
-    /// Takes the events of the next batch behind its own.
+    /// Appends the events of `next`.
     pub fn join(&mut self, mut next: Self) {
         if self.joined.is_empty() {
             self.joined.push(self.span(0));
@@ -128,31 +126,33 @@ impl EventBatch {
         Span { source, segment, end_offset, rows: first..first + self.events.len() as u32 }
     }
 
-    /// The batches that it stands for, in order: at least one.
+    /// Returns the spans of the constituent batches in order. There is always at least one.
     pub fn spans(&self) -> impl Iterator<Item = Span> {
         self.joined.iter().cloned().chain(self.joined.is_empty().then(|| self.span(0)))
     }
 
-    /// The source of the event at a place.
+    /// Returns the source of the event at index `row`.
     pub fn source_of(&self, row: u32) -> SourceId {
         let span = self.joined.iter().find(|span| span.rows.contains(&row));
         span.map_or(self.source, |span| span.source)
     }
 
-    /// The raw record of an event of this batch.
+    /// Returns the raw record of an event in this batch.
     pub fn raw(&self, event: &Event) -> &[u8] {
         let start = event.raw.start as usize;
         self.bytes.get(start..start + event.raw.len as usize).unwrap_or_default()
     }
 
-    /// Where it stands in time among the batches of other sources: where the first event does. Of a
-    /// long connection that may be its start or its end, which the events beside it tell.
+    /// Returns the time by which this batch is merged with those of other sources.
+    ///
+    /// This is the earliest end time of an event, capped at the latest start time. A long
+    /// connection may be logged at its start or at its end, and the neighboring events show which.
     pub fn begins(&self) -> Option<Timestamp> {
         let over = self.events.iter().map(Event::over).min()?;
         self.latest().map(|latest| latest.min(over))
     }
 
-    /// The greatest event time in here.
+    /// Returns the latest event time in the batch.
     pub fn latest(&self) -> Option<Timestamp> {
         self.events.iter().map(|e| e.time).max()
     }

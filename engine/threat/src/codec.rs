@@ -1,10 +1,11 @@
-//! The one place where values become bytes and bytes values: bincode 2, little-endian, fixed-width.
+//! The binary codec for all stored and transmitted values: bincode 2, little-endian.
 //!
-//! A frame is a version byte and the value. Lengths are checked against the cap before anything is
-//! allocated, all bytes must be used, and no type with unbounded recursion may pass through here.
+//! A frame is a version byte followed by the value. Decoding checks lengths against the size limit
+//! before allocating and rejects trailing bytes. Types with unbounded recursion must not use this
+//! codec.
 //!
-//! Messages between nodes have numbers of variable width ([`encode_narrow`]; [`append`] for many
-//! values behind one frame), which is slower and shorter.
+//! Integers are fixed-width by default. Messages between nodes use varints, which are slower but
+//! smaller: see [`encode_varint`], and [`append`] for many values in one frame.
 
 use crate::limits::CODEC_BYTES;
 use bincode::config::Config;
@@ -12,33 +13,28 @@ use bincode::enc::write::Writer;
 use bincode::error::{DecodeError, EncodeError};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-/// Why a value could not be encoded or decoded.
+/// An encoding or decoding error.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Larger than [`CODEC_BYTES`].
+    /// The frame is larger than [`MAX_CODEC_BYTES`].
     #[error("{0} bytes are over the limit of {CODEC_BYTES}")]
     TooLarge(usize),
-    /// Nothing there at all.
     #[error("empty frame")]
     Empty,
-    /// Written by another version of the format.
+    /// The frame has a different format version.
     #[error(
         "frame has version {found}, this build reads {expected}{}",
         if found > expected { "; a newer release wrote it" } else { "" }
     )]
     Version {
-        /// The version byte read.
         found: u8,
-        /// The version asked for.
         expected: u8,
     },
-    /// Bytes left over after the value.
+    /// Bytes remain after the value.
     #[error("{0} bytes follow the value")]
     Trailing(usize),
-    /// The value does not serialise.
     #[error("cannot encode: {0}")]
     Encode(#[from] EncodeError),
-    /// The bytes are not such a value.
     #[error("cannot decode: {0}")]
     Decode(#[from] DecodeError),
 }
@@ -63,8 +59,7 @@ fn narrow() -> impl Config {
     bincode::config::standard().with_limit::<CODEC_BYTES>()
 }
 
-/// Writes at the end of a vector: `std::io::Write` would pass a result of its own around each
-/// field.
+/// A writer that appends to a vector, without the per-field result conversion of `std::io::Write`.
 struct Appending<'a>(&'a mut Vec<u8>);
 
 impl Writer for Appending<'_> {
@@ -75,32 +70,31 @@ impl Writer for Appending<'_> {
     }
 }
 
-/// The bytes of `value` under a format `version`.
+/// Encodes `value` as a frame with format `version`.
 pub fn encode<T: Serialize>(version: u8, value: &T) -> Result<Vec<u8>, Error> {
     let mut out = Vec::new();
     encode_into(version, value, &mut out)?;
     Ok(out)
 }
 
-/// [`encode`] behind what `out` holds, for frames that are made of several values.
+/// Like [`encode`], but appends the frame to `out`.
 pub fn encode_into<T: Serialize>(version: u8, value: &T, out: &mut Vec<u8>) -> Result<(), Error> {
     write(version, value, out, config())
 }
 
-/// The value of `bytes`, which must have been written under `version`.
+/// Decodes a frame, which must have format `version`.
 pub fn decode<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<T, Error> {
     read(version, bytes, config())
 }
 
-/// As [`encode`], but numbers take as many bytes as they need: for messages, of which the network
-/// is the dearest part.
+/// Like [`encode`], but with varints. Used for messages, where bandwidth is the main cost.
 pub fn encode_narrow<T: Serialize>(version: u8, value: &T) -> Result<Vec<u8>, Error> {
     let mut out = Vec::new();
     write(version, value, &mut out, narrow())?;
     Ok(out)
 }
 
-/// The value of bytes of [`encode_narrow`], which must have been written under `version`.
+/// Decodes a frame from [`encode_varint`], which must have format `version`.
 pub fn decode_narrow<T: DeserializeOwned>(version: u8, bytes: &[u8]) -> Result<T, Error> {
     read(version, bytes, narrow())
 }
@@ -126,19 +120,20 @@ fn read<T: DeserializeOwned>(version: u8, bytes: &[u8], config: impl Config) -> 
     if found != version {
         return Err(Error::Version { found, expected: version });
     }
-    // Texts are lent from the bytes, not copied on the way into the value.
+    // Borrowing avoids an intermediate copy of each string.
     let (value, used) = bincode::serde::borrow_decode_from_slice(body, config)?;
     if used == body.len() { Ok(value) } else { Err(Error::Trailing(body.len() - used)) }
 }
 
-/// Appends one of many values that stand behind a frame, whose version is theirs, as
-/// [`encode_narrow`] writes them.
+/// Appends a varint-encoded value without a version byte. It shares the version of the preceding
+/// frame.
 pub fn append<T: Serialize>(value: &T, out: &mut Vec<u8>) -> Result<(), Error> {
     bincode::serde::encode_into_writer(value, Appending(out), narrow())?;
     Ok(())
 }
 
-/// Takes a value that was [`append`]ed from the front of bytes. It may borrow texts from them.
+/// Decodes a value written by [`append`] from the front of `bytes` and advances past it. The value
+/// may borrow from `bytes`.
 pub fn take<'a, T: Deserialize<'a>>(bytes: &mut &'a [u8]) -> Result<T, Error> {
     let (value, used) = bincode::serde::borrow_decode_from_slice(bytes, narrow())?;
     *bytes = bytes.get(used..).unwrap_or_default();

@@ -1,4 +1,4 @@
-//! Whom an event is about: the key of all state.
+//! Entities: the hosts and accounts that events are about, and by which all state is keyed.
 
 use crate::Text;
 use crate::entropy::mix64;
@@ -6,22 +6,21 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-/// A host by address or by name.
+/// A host, identified by address or by name.
 ///
-/// Serialised as its text, so that JSON reads well and the binary codec needs no tag.
+/// It serializes as a string, which is readable in JSON and needs no tag in the binary codec.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Host {
-    /// An address.
     Ip(IpAddr),
-    /// A name, where the log gives no address.
+    /// A name, used if the log has no address.
     Name(Text),
 }
 
 impl Host {
-    /// An address if the text is one, else a name. An IPv4 address that a socket for both families
-    /// wrote as one of IPv6 (`::ffff:192.0.2.1`) is itself.
+    /// Parses an IP address, or falls back to a name. An IPv4-mapped address from a dual-stack
+    /// socket (`::ffff:192.0.2.1`) becomes plain IPv4.
     pub fn parse(text: &str) -> Self {
-        // What cannot be an address is not tried as one: hosts are read with every event.
+        // This runs for every event, so skip the parsers for text that cannot be an address.
         let ip = if text.starts_with(|c: char| c.is_ascii_digit()) && text.contains('.') {
             text.parse::<Ipv4Addr>().map(IpAddr::V4).ok()
         } else {
@@ -32,8 +31,10 @@ impl Host {
             .map_or_else(|| Self::Name(text.into()), Self::Ip)
     }
 
-    /// Inside of the organisation: private, loopback, link-local, unique-local, multicast and
-    /// broadcast addresses, and bare names (a sensor names the machines it runs on).
+    /// Returns whether the host is inside the organization.
+    ///
+    /// That covers private, loopback, link-local, unique-local, multicast and broadcast addresses,
+    /// and unqualified names, which sensors use for their own machines.
     pub fn is_internal(&self) -> bool {
         match self {
             Self::Ip(IpAddr::V4(a)) => {
@@ -55,7 +56,6 @@ impl Host {
         }
     }
 
-    /// The machine itself, whichever that is.
     pub const fn is_loopback(&self) -> bool {
         match self {
             Self::Ip(IpAddr::V4(a)) => a.is_loopback(),
@@ -64,7 +64,7 @@ impl Host {
         }
     }
 
-    /// A stable 64-bit hash, the same on every machine and in every run.
+    /// Returns a 64-bit hash that is stable across machines and runs.
     pub fn hash64(&self) -> u64 {
         match self {
             Self::Ip(IpAddr::V4(a)) => mix64(u64::from(a.to_bits())),
@@ -77,11 +77,11 @@ impl Host {
     }
 }
 
-/// The bytes of the longest IPv4 address.
+/// The length of the longest IPv4 address in text form.
 const V4_TEXT: usize = 15;
 
-/// Writes an address as [`Ipv4Addr`]'s `Display` does, in a fifth of the time: hosts are written
-/// several times with every event that goes to another node.
+/// Formats an address like [`Ipv4Addr`]'s `Display`, but five times faster. Every event sent to
+/// another node formats several hosts.
 fn v4_text(address: Ipv4Addr, out: &mut [u8; V4_TEXT]) -> &str {
     let mut end = 0;
     let mut push = |byte: u8| {
@@ -100,7 +100,7 @@ fn v4_text(address: Ipv4Addr, out: &mut [u8; V4_TEXT]) -> &str {
         }
         push(b'0' + octet % 10);
     }
-    // Digits and dots only.
+    // The buffer contains only ASCII digits and dots.
     std::str::from_utf8(&out[..end]).unwrap_or_default()
 }
 
@@ -141,8 +141,9 @@ impl fmt::Display for Host {
     }
 }
 
-/// A stable 64-bit hash of bytes for state keys and categories: seeded once, the same everywhere.
-/// Not for secrets and not collision-proof against an adversary who picks 2^32 inputs.
+/// Returns a 64-bit hash that is stable across machines and runs, for state keys and categories.
+///
+/// It is not cryptographic: an adversary can find collisions with about 2^32 inputs.
 pub fn hash_bytes(bytes: &[u8]) -> u64 {
     let mut h = mix64(bytes.len() as u64);
     let mut chunks = bytes.chunks_exact(8);
@@ -156,19 +157,18 @@ pub fn hash_bytes(bytes: &[u8]) -> u64 {
     h
 }
 
-/// The entity that owns an event's state: a source host, or a user of an authentication or command.
+/// The entity that owns an event's state: the source host, or the user of an authentication or
+/// command.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Entity {
-    /// A machine.
     Host(Host),
-    /// An account.
     User(Text),
-    /// A record that names nobody; its source stands in.
+    /// The log source, used if a record identifies no host or user.
     Source(Text),
 }
 
-/// The name of an entity that stands for many, and what separates it from their target.
+/// The name of an aggregate entity, and the separator before its target.
 const CROWD: (&str, &str) = ("many sources", " against ");
 
 impl Entity {
@@ -191,7 +191,7 @@ impl Entity {
         name.strip_prefix(CROWD.0)?.strip_prefix(CROWD.1).map(Host::parse)
     }
 
-    /// The key of this entity's state.
+    /// Returns the key of this entity's state.
     pub fn id(&self) -> EntityId {
         EntityId(match self {
             Self::Host(h) => h.hash64(),
@@ -200,7 +200,7 @@ impl Entity {
         })
     }
 
-    /// Lends its text, as it is shown. That of an IPv4 address is made on the stack.
+    /// Calls `f` with the entity's display text. An IPv4 address is formatted on the stack.
     pub fn with_text<R>(&self, tell: impl FnOnce(&str) -> R) -> R {
         match self {
             Self::Host(Host::Ip(IpAddr::V4(a))) => tell(v4_text(*a, &mut [0; V4_TEXT])),
@@ -209,7 +209,7 @@ impl Entity {
         }
     }
 
-    /// `host`, `user` or `source`.
+    /// Returns `host`, `user` or `source`.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Host(_) => "host",
@@ -228,12 +228,13 @@ impl fmt::Display for Entity {
     }
 }
 
-/// The hash of an [`Entity`]: what state tables and shards are keyed by.
+/// The hash of an [`Entity`], which keys state tables and selects the shard.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct EntityId(pub u64);
 
 impl EntityId {
-    /// The shard of this entity among `shards`: the high bits, so that shard and table slot differ.
+    /// Returns this entity's shard out of `shards`. It uses the high bits, so that the shard is
+    /// independent of the table slot.
     pub fn shard(self, shards: usize) -> usize {
         ((u128::from(self.0) * shards as u128) >> 64) as usize
     }
@@ -246,7 +247,7 @@ mod tests {
     use proptest::prelude::*;
 
     proptest! {
-        /// Stored records hold this text.
+        /// Stored records depend on this encoding.
         #[test]
         fn a_host_is_written_as_it_is_shown_and_read_back(bits: u32, wide: u128, name: String) {
             let v4 = Host::Ip(IpAddr::V4(Ipv4Addr::from_bits(bits)));

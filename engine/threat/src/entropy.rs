@@ -1,10 +1,11 @@
-//! Seeded randomness for everything that must repeat: training, sampling, generation, jitter.
+//! Seeded randomness for everything that must be reproducible: training, sampling, generation and
+//! jitter.
 //!
-//! SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number generators", OOPSLA 2014)
-//! spreads seeds; xoshiro256++ (Blackman, Vigna: "Scrambled linear pseudorandom number generators",
-//! TOMS 2021) draws. Not for secrets.
+//! Seeds are expanded with SplitMix64 (Steele, Lea, Flood: "Fast splittable pseudorandom number
+//! generators", OOPSLA 2014). The generator is xoshiro256++ (Blackman, Vigna: "Scrambled linear
+//! pseudorandom number generators", TOMS 2021). It is not cryptographically secure.
 
-/// One step of SplitMix64: a good 64-bit mix of `x`.
+/// Mixes the bits of `x` with one step of SplitMix64.
 pub const fn mix64(x: u64) -> u64 {
     let z = x.wrapping_add(0x9e37_79b9_7f4a_7c15);
     let z = (z ^ (z >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -12,14 +13,13 @@ pub const fn mix64(x: u64) -> u64 {
     z ^ (z >> 31)
 }
 
-/// A seeded stream of random numbers. The same seed gives the same stream on every machine.
+/// A seeded pseudorandom number generator. A seed yields the same stream on every machine.
 #[derive(Clone, Debug)]
 pub struct Rng {
     state: [u64; 4],
 }
 
 impl Rng {
-    /// The stream of `seed`.
     pub fn new(seed: u64) -> Self {
         let mut x = seed;
         let state = std::array::from_fn(|_| {
@@ -29,8 +29,8 @@ impl Rng {
         Self { state }
     }
 
-    /// An independent stream for a named part of the work, so that one part's draws never move
-    /// another's.
+    /// Creates an independent stream for a named task, so that the draws of one task never affect
+    /// another.
     pub fn fork(seed: u64, name: &str) -> Self {
         let mut h = mix64(seed);
         for b in name.bytes() {
@@ -39,7 +39,6 @@ impl Rng {
         Self::new(h)
     }
 
-    /// The next 64 bits.
     pub fn next_u64(&mut self) -> u64 {
         let [s0, s1, s2, s3] = &mut self.state;
         let out = s0.wrapping_add(*s3).rotate_left(23).wrapping_add(*s0);
@@ -53,43 +52,43 @@ impl Rng {
         out
     }
 
-    /// Uniform in `[0, 1)`.
+    /// Returns a uniform value in `[0, 1)`.
     pub fn unit(&mut self) -> f64 {
         (self.next_u64() >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
     }
 
-    /// Uniform in `[low, high)`.
+    /// Returns a uniform value in `[low, high)`.
     pub fn range(&mut self, low: f64, high: f64) -> f64 {
         low + (high - low) * self.unit()
     }
 
-    /// Uniform in `0..n`; 0 when `n` is 0.
+    /// Returns a uniform value in `0..n`, or 0 if `n` is 0.
     pub fn below(&mut self, n: usize) -> usize {
         ((u128::from(self.next_u64()) * n as u128) >> 64) as usize
     }
 
-    /// True with probability `p`.
+    /// Returns `true` with probability `p`.
     pub fn chance(&mut self, p: f64) -> bool {
         self.unit() < p
     }
 
-    /// Standard normal (Box–Muller).
+    /// Samples the standard normal distribution (Box–Muller).
     pub fn normal(&mut self) -> f64 {
         let radius = (-2.0 * (1.0 - self.unit()).ln()).sqrt();
         radius * (std::f64::consts::TAU * self.unit()).cos()
     }
 
-    /// Exponential with the given mean.
+    /// Samples the exponential distribution with the given mean.
     pub fn exponential(&mut self, mean: f64) -> f64 {
         -mean * (1.0 - self.unit()).ln()
     }
 
-    /// One of `items`, or `None` when empty.
+    /// Returns a random element, or `None` if `items` is empty.
     pub fn pick<'a, T>(&mut self, items: &'a [T]) -> Option<&'a T> {
         items.get(self.below(items.len()))
     }
 
-    /// Fisher–Yates.
+    /// Shuffles `items` in place (Fisher–Yates).
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for i in (1..items.len()).rev() {
             items.swap(i, self.below(i + 1));

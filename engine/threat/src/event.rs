@@ -1,8 +1,8 @@
-//! What a sensor reported: one typed record, shaped after OCSF, with its raw line at hand.
+//! Events: typed log records, modeled on OCSF, with a reference to the raw record.
 //!
-//! Field names are OCSF's or the field's common ones (Zeek's for flows). A format fills what it
-//! knows; what has no typed place stays in `extra` under its own name, so that rules can use it and
-//! nothing is lost.
+//! Field names follow OCSF or common usage (Zeek for flows). A parser fills the fields that its
+//! format provides. All other fields go into `extra` under their original names, so rules can use
+//! them and nothing is lost.
 
 mod bodies;
 mod depth;
@@ -19,37 +19,38 @@ pub use bodies::{
 pub use process::{Process, file_name};
 use serde::{Deserialize, Serialize};
 
-/// One event.
+/// One parsed log record.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Event {
-    /// When it happened, by the sensor's clock.
+    /// The event time, by the sensor's clock.
     pub time: Timestamp,
-    /// Which product and log wrote it: routes rules.
+    /// The product and log that wrote the record, which select the applicable rules.
     pub origin: Origin,
-    /// Who started it: client, attacker, logging-on side.
+    /// The initiator, such as the client or attacker.
     pub src: Option<Endpoint>,
-    /// Whom it reached: server, target, logged-on machine.
+    /// The responder, such as the server or the machine logged on to.
     pub dst: Option<Endpoint>,
-    /// The account that it is about.
+    /// The account involved.
     pub user: Option<Text>,
-    /// The sensor's own id of the connection or record (Zeek `uid`, Suricata `flow_id`).
+    /// The sensor's ID for the connection or record (Zeek `uid`, Suricata `flow_id`).
     pub uid: Option<Text>,
-    /// Ground truth from labelled captures, as found there. Never a feature; for scoring alone.
+    /// The ground truth from a labeled capture, verbatim. Used only for evaluation, never as a
+    /// feature.
     pub label: Option<Text>,
-    /// The typed part.
+    /// The class-specific fields.
     pub body: Body,
-    /// Fields without a typed place, by their own names, in the record's order.
+    /// The untyped fields under their original names, in record order.
     pub extra: Vec<(Text, Value)>,
-    /// Byte offset of the record in its source (decompressed), and its 1-based line.
+    /// The position of the record in its decompressed source.
     pub position: Position,
-    /// Where the raw record lies in its batch's bytes.
+    /// The range of the raw record within the batch's bytes.
     pub raw: RawRef,
 }
 
-/// Where in its source a record stood.
+/// The position of a record in its source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Position {
-    /// Bytes before the record.
+    /// The byte offset of the record.
     pub offset: u64,
     /// 1-based line number.
     pub line: u64,
@@ -58,13 +59,11 @@ pub struct Position {
 /// A range of [`EventBatch::bytes`](crate::EventBatch::bytes).
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RawRef {
-    /// First byte.
     pub start: u32,
-    /// Bytes.
     pub len: u32,
 }
 
-/// The log that an event was read from, as Sigma's `logsource` names it.
+/// The log that an event came from, named as in Sigma's `logsource`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Origin {
     /// `zeek`, `suricata`, `linux`, `windows`, `ocsf`, `csv`, ...
@@ -74,73 +73,59 @@ pub struct Origin {
 }
 
 impl Origin {
-    /// From its two names.
     pub fn new(product: &str, service: &str) -> Self {
         Self { product: product.into(), service: service.into() }
     }
 }
 
-/// One side of a communication.
+/// One side of a connection.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Endpoint {
-    /// The machine.
     pub host: Host,
-    /// The transport port.
     pub port: Option<u16>,
 }
 
-/// A value of an untyped field.
+/// The value of an untyped field.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Value {
     /// Present without a value.
     Null,
-    /// True or false.
     Bool(bool),
-    /// A whole number.
     Int(i64),
-    /// A number.
     Float(f64),
-    /// Text.
     Text(Text),
-    /// Several values.
     List(#[serde(deserialize_with = "depth::bounded")] Vec<Value>),
-    /// Named values; nesting is bounded by the parser's depth limit, and where bytes of another
-    /// node are read by [`VALUE_DEPTH`](crate::limits::VALUE_DEPTH).
+    /// Named values. Nesting is bounded by the parser's depth limit, and by
+    /// [`MAX_VALUE_DEPTH`](crate::limits::MAX_VALUE_DEPTH) when decoding data from another node.
     Map(#[serde(deserialize_with = "depth::bounded")] Vec<(Text, Value)>),
 }
 
 impl Value {
-    /// The text, if it is one.
     pub fn as_str(&self) -> Option<&str> {
         if let Self::Text(t) = self { Some(t) } else { None }
     }
 }
 
-/// The typed part of an event.
+/// The class-specific fields of an event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Body {
-    /// A flow.
     Flow(Flow),
-    /// An HTTP transaction.
     Http(Box<Http>),
-    /// A DNS transaction.
     Dns(Box<Dns>),
-    /// A TLS session.
     Tls(Box<Tls>),
-    /// A logon or its like.
+    /// A logon, logoff or account switch.
     Authentication(Box<Authentication>),
-    /// Another product's alert.
+    /// An alert from another product.
     Finding(Box<Finding>),
-    /// A file on the network.
+    /// A file observed on the network.
     File(Box<FileSeen>),
-    /// A protocol oddity.
+    /// A protocol anomaly.
     Anomaly(Box<Oddity>),
-    /// Everything is in `extra`.
+    /// All fields are in `extra`.
     Generic,
 }
 
 impl Body {
-    /// The class of this body.
     pub const fn class(&self) -> EventClass {
         match self {
             Self::Flow(_) => EventClass::Flow,
@@ -157,7 +142,7 @@ impl Body {
 }
 
 impl Event {
-    /// An event with nothing but a time and a log; formats fill in the rest.
+    /// Creates an event with only the required fields. The parser fills in the rest.
     pub fn new(time: Timestamp, origin: Origin, body: Body) -> Self {
         Self {
             time,
@@ -174,14 +159,13 @@ impl Event {
         }
     }
 
-    /// Its class.
     #[inline]
     pub fn class(&self) -> EventClass {
         if self.starts_process() { EventClass::Process } else { self.body.class() }
     }
 
-    /// Whose state this event moves: the source host; of an authentication without one the user;
-    /// else the destination; else the log itself.
+    /// Returns the entity whose state this event updates: the first present of the source host, the
+    /// user, the destination host and the log itself.
     pub fn entity(&self) -> Entity {
         match (&self.src, &self.user, &self.dst) {
             (Some(src), ..) => Entity::Host(src.host.clone()),
@@ -191,7 +175,8 @@ impl Event {
         }
     }
 
-    /// The id of [`Self::entity`], which most stages ask for: without a copy of a host's name.
+    /// Returns the ID of [`Self::entity`] without cloning the source host's name. Most stages need
+    /// only the ID.
     #[inline]
     pub fn entity_id(&self) -> EntityId {
         match &self.src {
@@ -200,21 +185,23 @@ impl Event {
         }
     }
 
-    /// Whether a host tells of what happened on itself: processes, settings, accounts. Logons are
-    /// told apart, and so is what a sensor saw.
+    /// Returns whether this is a host's record of local activity, such as processes, settings or
+    /// accounts. Logons and network sensor events are excluded.
     #[inline]
     pub fn is_of_host(&self) -> bool {
         matches!(self.body, Body::Generic) && self.is_by_host()
     }
 
-    /// Whether a host wrote it, of itself or of who logged on to it.
+    /// Returns whether the event comes from a host's own log, including its logons.
     #[inline]
     pub fn is_by_host(&self) -> bool {
         matches!(self.origin.product.as_str(), "linux" | "windows")
     }
 
-    /// Who is to blame: of a record that a host wrote of itself that host, unless it names another
-    /// one; else [`Self::entity`].
+    /// Returns the entity responsible for the event.
+    ///
+    /// For a host's record of local activity this is the host itself, unless the record has a
+    /// remote source. Otherwise it is [`Self::entity`].
     pub fn actor(&self) -> Entity {
         let by_itself = match &self.src {
             Some(src) => self.is_by_host() && src.host.is_loopback(),
@@ -226,8 +213,8 @@ impl Event {
         }
     }
 
-    /// When it was over at the latest: a connection goes on for its duration. Sensors write one
-    /// when it ends, and Zeek stamps it with its start.
+    /// Returns the latest time at which the event can have ended, which for a flow includes its
+    /// duration. Sensors log a flow when it ends, and Zeek stamps it with its start.
     pub fn over(&self) -> Timestamp {
         match &self.body {
             Body::Flow(flow) => self.time.plus_secs(flow.duration.unwrap_or(0.0).max(0.0)),
@@ -235,15 +222,15 @@ impl Event {
         }
     }
 
-    /// Seconds between this and another record of its log, whether that is in order of the starts
-    /// of connections or of their ends.
+    /// Returns the smallest gap in seconds between the start or end times of two events. This suits
+    /// logs ordered by either connection start or end.
     pub fn apart(&self, other: &Self) -> f64 {
         let (own, others) = ([self.time, self.over()], [other.time, other.over()]);
         let pairs = own.iter().flat_map(|a| others.iter().map(|b| a.since(*b).abs()));
         pairs.fold(f64::INFINITY, f64::min)
     }
 
-    /// An untyped field by its exact name.
+    /// Returns the untyped field with exactly this name.
     pub fn extra(&self, name: &str) -> Option<&Value> {
         self.extra.iter().find(|(n, _)| n == name).map(|(_, v)| v)
     }

@@ -1,30 +1,30 @@
-//! The kinds of events, each with its OCSF class and its three voters.
+//! Event classes and their OCSF equivalents.
 
 use serde::{Deserialize, Serialize};
 
-/// What an event reports. The number is the OCSF `class_uid`.
+/// The class of an event. The number on each variant is its OCSF `class_uid`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum EventClass {
     /// A network flow or connection (4001).
     Flow,
-    /// An HTTP request and its answer (4002).
+    /// An HTTP request and its response (4002).
     Http,
-    /// A DNS query and its answer (4003).
+    /// A DNS query and its response (4003).
     Dns,
-    /// A TLS session (4014 is RDP; TLS has no class of its own and is a 4001 with `tls`).
+    /// A TLS session (4001 with a `tls` object, because OCSF has no TLS class).
     Tls,
     /// A logon, logoff or failed attempt (3002).
     Authentication,
-    /// Another product's alert (2004).
+    /// An alert from another product (2004).
     Finding,
-    /// A file seen on the network (4010).
+    /// A file observed on the network (4010).
     File,
-    /// A protocol violation or oddity (0 in OCSF: base event).
+    /// A protocol violation or anomaly (0, the base event).
     Anomaly,
-    /// Any other record; its fields are kept by name (0 in OCSF: base event).
+    /// Any other record, with its fields stored by name (0, the base event).
     Generic,
-    /// A process that was started (1007), as a host tells of it.
+    /// A process creation logged by a host (1007).
     Process,
 }
 
@@ -43,7 +43,7 @@ impl EventClass {
         Self::Process,
     ];
 
-    /// A stable short name, used in file formats and on the command line.
+    /// Returns the stable short name used in file formats and on the command line.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Flow => "flow",
@@ -59,7 +59,7 @@ impl EventClass {
         }
     }
 
-    /// OCSF `class_uid`; 0 is the base event.
+    /// Returns the OCSF `class_uid`, where 0 is the base event.
     pub const fn class_uid(self) -> u32 {
         match self {
             Self::Flow | Self::Tls => 4001,
@@ -73,7 +73,7 @@ impl EventClass {
         }
     }
 
-    /// The class of that [`name`](Self::name).
+    /// Parses a [`name`](Self::name).
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|c| c.name() == name)
     }

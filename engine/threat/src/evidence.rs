@@ -5,7 +5,7 @@ use crate::{Example, RuleHit, Severity, Text, Verdict};
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-/// What the examples of one finding show so far.
+/// The rules and severities that the examples of one finding cover so far.
 #[derive(Clone, Debug, Default)]
 pub struct Coverage {
     examples: usize,
@@ -14,14 +14,14 @@ pub struct Coverage {
     rules: BTreeMap<Text, Severity>,
 }
 
-/// Whether an event should become an example of its finding.
+/// The decision on whether an event becomes an example of its finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Selection {
-    /// It is one of the first, shows a new rule, or is the most severe event of a rule.
+    /// The event is one of the first, shows a new rule, or is the most severe event of a rule.
     Keep,
-    /// The examples already show everything that it does.
+    /// The existing examples already cover the event.
     Redundant,
-    /// It shows something new, but the finding has too many examples.
+    /// The event shows something new, but the finding is at its example limit.
     NoRoom,
 }
 
@@ -46,7 +46,7 @@ impl Coverage {
         if self.examples >= FIRST_EXAMPLES && !self.lacks(verdict) {
             return Selection::Redundant;
         }
-        // More severe examples of known rules must not take the room of new rules.
+        // More severe examples of known rules must not use the slots reserved for new rules.
         let has_new_rule = titles(verdict).any(|title| !self.rules.contains_key(title));
         let limit = if has_new_rule { THREAT_EXAMPLES } else { THREAT_EXAMPLES - THREAT_RULES };
         if self.examples >= limit {

@@ -1,4 +1,5 @@
-//! What is known and not to be reported: a host, account, address or rule, for a reason and a time.
+//! Exceptions, which suppress known benign findings for a host, account, address or rule until they
+//! expire.
 
 use crate::entity::hash_bytes;
 use crate::{Text, Timestamp};
@@ -6,17 +7,18 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::fmt;
 
-/// Stands among the rules of an exception for the vote of the models.
+/// The pseudo-rule with which an exception suppresses the models' vote.
 pub const MODELS: &str = "models";
 
-/// Bits of an id: twelve hexadecimal digits, as a person types them.
+/// The width of an ID: twelve hexadecimal digits, short enough to type.
 const ID_BITS: u32 = 48;
 
-/// Bytes of all texts of an exception: the titles of the rules of a finding, and a sentence or two.
+/// The limit on the total text of an exception: enough for a finding's rule titles and a short
+/// reason.
 pub const EXCEPTION_BYTES: usize = 4_096;
 
-/// The identity of an exception: a hash of what it is for. Whoever adds one for the same again
-/// changes its reason and its end.
+/// The ID of an exception, which is a hash of its scope. Adding an exception with the same scope
+/// updates the reason and expiry.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct ExceptionId(pub u64);
 
@@ -32,46 +34,43 @@ impl fmt::Debug for ExceptionId {
     }
 }
 
-/// Hides verdicts that all of its parts hold for. A part that is not there holds for every verdict.
+/// A rule that suppresses the verdicts matching all of its conditions. An absent condition matches
+/// every verdict.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exception {
-    /// The host that would be reported: its name, its address or a network.
+    /// The host that would be reported, as a name, address or network.
     pub host: Option<Text>,
     /// The account of the event.
     pub account: Option<Text>,
-    /// An address or a network at either end of the event.
+    /// An address or network on either side of the event.
     pub address: Option<Text>,
-    /// Rules by id or title, and [`MODELS`] for the vote of the models. Others are still reported.
+    /// The rules to suppress, by ID or title, or [`MODELS`] for the models' vote. Other rules are
+    /// still reported.
     pub rules: BTreeSet<Text>,
-    /// Why.
     pub reason: Text,
-    /// Who added it.
+    /// The user that added the exception.
     pub by: Text,
-    /// When it was added.
     pub added: Timestamp,
-    /// Events of this time and later are reported again.
+    /// The expiry. Events at or after this time are reported again.
     pub until: Timestamp,
 }
 
-/// Why something is no exception.
+/// The reason an exception is invalid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 pub enum Error {
-    /// It would hide everything.
+    /// The exception has no conditions and would suppress everything.
     #[error("an exception needs a host, an account, an address or a rule")]
     HidesAll,
-    /// Nobody would know later why it is there.
     #[error("an exception needs a reason")]
     NoReason,
-    /// It never hides anything.
+    /// The exception expires before it starts.
     #[error("the exception ends before it begins")]
     EndsBefore,
-    /// Longer than the limit.
     #[error("the texts of the exception have {0} bytes, more than {EXCEPTION_BYTES}")]
     TooLong(u64),
 }
 
 impl Exception {
-    /// Its identity.
     pub fn id(&self) -> ExceptionId {
         let part = |text: &Option<Text>| text.as_deref().unwrap_or_default().to_lowercase();
         let mut parts = vec![part(&self.host), part(&self.account), part(&self.address)];
@@ -79,10 +78,10 @@ impl Exception {
         ExceptionId(hash_bytes(parts.join("\0").as_bytes()) >> (u64::BITS - ID_BITS))
     }
 
-    /// Whether it may be kept.
+    /// Validates the exception.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Returns the first [`Error`] that applies.
     pub fn check(&self) -> Result<(), Error> {
         let named = [&self.host, &self.account, &self.address];
         if named.iter().all(|part| part.is_none()) && self.rules.is_empty() {
@@ -99,7 +98,7 @@ impl Exception {
         if bytes > EXCEPTION_BYTES { Err(Error::TooLong(bytes as u64)) } else { Ok(()) }
     }
 
-    /// What it is for, in words: `this rule on this host`.
+    /// Returns the conditions as human-readable text, such as `rule Port scan · host 10.0.0.5`.
     pub fn scope(&self) -> String {
         let mut parts = Vec::new();
         if !self.rules.is_empty() {
@@ -115,19 +114,19 @@ impl Exception {
     }
 }
 
-/// What an exception has hidden.
+/// Counts of the verdicts that an exception suppressed.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Hidden {
-    /// Verdicts that would have been threats and were not reported.
+    /// Verdicts that would have been flagged and were suppressed entirely.
     pub verdicts: u64,
-    /// Verdicts that were reported for other reasons, without what it hides.
+    /// Verdicts that were still reported for other reasons, without the suppressed matches.
     pub partly: u64,
-    /// Event time of the latest of them.
+    /// The event time of the latest suppressed verdict.
     pub last: Timestamp,
 }
 
 impl Hidden {
-    /// Adds what was hidden elsewhere, or later.
+    /// Adds the counts from another node or period.
     pub fn add(&mut self, other: &Self) {
         self.verdicts += other.verdicts;
         self.partly += other.partly;
@@ -159,7 +158,7 @@ mod tests {
         };
         assert_eq!(one.id(), other.id());
         assert_eq!(one.id().to_string().len(), 12);
-        // The same text in another part is something else.
+        // The same text in a different condition is a different scope.
         let account = Exception { account: one.host.clone(), host: None, ..exception() };
         assert_ne!(one.id(), account.id());
     }

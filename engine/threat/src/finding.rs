@@ -1,30 +1,31 @@
-//! What a person is shown and can check: examples of verdicts with their reasons, and incidents.
+//! The evidence shown to analysts: example verdicts with their explanations, and incidents.
 
 use crate::entity::Entity;
 use crate::event::Position;
 use crate::{EventClass, Severity, Text, ThreatClass, ThreatId, Timestamp, Verdict};
 use serde::{Deserialize, Serialize};
 
-/// One feature's part in a verdict, with what is usual beside what was seen.
+/// One feature's contribution to a verdict, with its observed value and its baseline.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Contribution {
-    /// The feature.
     pub feature: Text,
-    /// Its share of the voters' scores, 0 to 1.
+    /// The feature's share of the voters' scores, from 0 to 1.
     pub share: f32,
-    /// What was seen, in the feature's unit or as its value.
+    /// The observed value as text, in the feature's unit.
     pub observed: Text,
-    /// What was seen, as a number, where it is one.
+    /// The observed value, if numeric.
     pub value: Option<f32>,
-    /// 5th, 50th and 95th percentile in the benign training rows, where it is a number.
+    /// The 5th, 50th and 95th percentiles in the benign training rows, if numeric.
     pub baseline: Option<[f32; 3]>,
-    /// How often its value stood in the benign training rows (0 to 1), where it is a category.
+    /// The relative frequency of the value in the benign training rows, if categorical.
     pub frequency: Option<f32>,
 }
 
 impl Contribution {
-    /// How usual the observed category is, in words: for the account where the feature is one that
-    /// is held against the account's own past, else for benign rows. `None` for a number.
+    /// Describes how common the observed category is, or returns `None` for a numeric feature.
+    ///
+    /// Account features are compared with the account's own history, and all others with the benign
+    /// rows.
     pub fn frequency_words(&self) -> Option<String> {
         let frequency = self.frequency?;
         let own = self.feature.strip_prefix("account_");
@@ -47,72 +48,70 @@ impl Contribution {
     }
 }
 
-/// Everything that the voters saw of one event: with the bundle it re-scores to identical bits.
+/// The complete model input for one event. Re-scoring it with the same bundle gives bit-identical
+/// results.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Replay {
-    /// Numeric features in the schema's order.
+    /// Numeric features, in schema order.
     pub numeric: Vec<f32>,
-    /// Category hashes in the schema's order.
+    /// Category hashes, in schema order.
     pub categories: Vec<u64>,
     /// The event's token.
     pub token: u16,
-    /// The entity's tokens before it.
+    /// The entity's preceding tokens.
     pub history: Vec<u16>,
 }
 
-/// A verdict that is kept as an example of its threat.
+/// A verdict stored as evidence for its finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Example {
-    /// Event time.
     pub time: Timestamp,
     /// The source's name: a path, or `-`.
     pub source: Text,
-    /// Where the record stood.
+    /// The position of the record in its source.
     pub position: Position,
-    /// The raw record, cut at a limit.
+    /// The raw record, truncated to a limit.
     pub raw: String,
-    /// The class of the event.
     pub class: EventClass,
-    /// Who did it to whom, in a line.
+    /// A one-line summary of the actor, action and target.
     pub summary: String,
-    /// The verdict.
     pub verdict: Verdict,
-    /// Greatest contributions first.
+    /// Feature contributions, largest first.
     pub contributions: Vec<Contribution>,
-    /// What the voters saw.
+    /// The model input.
     pub replay: Replay,
 }
 
-/// Threats of related entities, for a person to handle.
+/// A group of findings on related entities, which an analyst handles as a unit.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Incident {
-    /// Stable: made of the incident's key.
+    /// A stable ID derived from the incident's key.
     pub id: Text,
-    /// One line for a person.
+    /// A one-line summary.
     pub title: String,
-    /// The entity in its middle: the infected host, the scanner, the attacked service.
+    /// The central entity, such as the infected host, the scanner or the attacked service.
     pub entity: Entity,
-    /// The class of its most severe threat.
+    /// The class of the most severe finding.
     pub class: ThreatClass,
-    /// ATT&CK techniques of its threats.
+    /// The ATT&CK techniques of the findings.
     pub techniques: Vec<Text>,
-    /// The greatest severity.
+    /// The highest severity.
     pub severity: Severity,
-    /// The greatest score.
+    /// The highest score.
     pub score: f32,
     /// Event time of the first verdict.
     pub first_seen: Timestamp,
     /// Event time of the last verdict.
     pub last_seen: Timestamp,
-    /// Verdicts in all of its threats.
+    /// The total number of verdicts in the findings.
     pub count: u64,
-    /// Its threats, the most severe first.
+    /// The findings, most severe first.
     pub threats: Vec<ThreatId>,
-    /// The entities that acted, most active first, at most
-    /// [`THREAT_INDICATORS`](crate::limits::THREAT_INDICATORS).
+    /// The acting entities, most active first, at most
+    /// [`MAX_FINDING_INDICATORS`](crate::limits::MAX_FINDING_INDICATORS).
     pub actors: Vec<(Text, u64)>,
-    /// How many entities acted in all.
+    /// The total number of acting entities.
     pub actor_count: u64,
-    /// What to do next, in a sentence or two.
+    /// The recommended next step, in a sentence or two.
     pub advice: String,
 }

@@ -1,44 +1,45 @@
-//! Counts by hour of event time, from which forecasts are made.
+//! Counts per hour of event time, which are the input to forecasts.
 //!
-//! Each node counts what it judges itself, and only that. A node's count of an hour never falls, so
-//! the greater of two that are told of it is the newer one: nodes may learn each other's counts in
-//! any order and as often as they like (a grow-only counter: Shapiro et al.: "A comprehensive study
-//! of convergent and commutative replicated data types", INRIA 2011, specification 6).
+//! Each node counts only the events that it scores. A node's count for an hour never decreases, so
+//! the greater of two reports is the newer one, and nodes can exchange counts in any order and any
+//! number of times. This is a grow-only counter CRDT (Shapiro et al.: "A comprehensive study of
+//! convergent and commutative replicated data types", INRIA 2011, specification 6).
 
 use crate::{EventClass, ThreatClass};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// Sources that a node's hour tells apart; what comes from others is counted together, under an
-/// empty name. A node has a few busy sources, and nobody plans by the hundredth.
+/// The number of sources counted separately per node and hour. Further sources are aggregated under
+/// the empty name. A node has only a few busy sources, and the long tail is irrelevant to capacity
+/// planning.
 pub const HOUR_SOURCES: usize = 64;
 
-/// What is counted.
+/// The quantity that an hourly counter counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Counted {
     /// Events of a class.
     Events(EventClass),
-    /// Events whose verdict is a threat of a class: attacks.
+    /// Events flagged with a finding class.
     Attacks(ThreatClass),
-    /// Threats of a class that were not known before: what an analyst looks at.
+    /// New findings of a class, which make up the analysts' workload.
     Threats(ThreatClass),
 }
 
-/// What one node counted in one hour.
+/// The counts of one node for one hour.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HourCounts {
-    /// Hours since the Unix epoch, of event time.
+    /// The event time, in hours since the Unix epoch.
     pub hour: i64,
-    /// The node's id; 0 where there is no cluster.
+    /// The node's ID, or 0 without a cluster.
     pub node: u64,
-    /// The node's region; empty where there is no cluster.
+    /// The node's region, or empty without a cluster.
     pub region: String,
-    /// By source, at most [`HOUR_SOURCES`] of them and the empty one, and what is counted.
+    /// Counts by source and kind, for at most [`MAX_HOUR_SOURCES`] sources plus the empty name.
     pub counts: BTreeMap<(String, Counted), u64>,
 }
 
 impl HourCounts {
-    /// Adds to a count.
+    /// Adds `count` to a counter.
     pub fn add(&mut self, source: &str, counted: Counted, count: u64) {
         let key = (source.to_owned(), counted);
         let known = self.counts.contains_key(&key) || self.has(source);
@@ -51,14 +52,14 @@ impl HourCounts {
         self.counts.keys().any(|(name, _)| name == source)
     }
 
-    /// How many sources it tells apart.
+    /// Returns the number of named sources.
     fn sources(&self) -> usize {
         let mut names: Vec<&str> = self.counts.keys().map(|(name, _)| name.as_str()).collect();
         names.dedup();
         names.iter().filter(|name| !name.is_empty()).count()
     }
 
-    /// Merges another report of the same node and hour: of each count the greater one.
+    /// Merges another report for the same node and hour, taking the maximum of each count.
     pub fn merge(&mut self, other: &Self) {
         for (key, count) in &other.counts {
             let known = self.counts.entry(key.clone()).or_default();
@@ -66,7 +67,8 @@ impl HourCounts {
         }
     }
 
-    /// The sum of all counts: of two tellings of a node's hour the one with the greater is newer.
+    /// Returns the sum of all counts. Of two reports for the same node and hour, the one with the
+    /// greater sum is newer.
     pub fn sum(&self) -> u64 {
         self.counts.values().fold(0, |sum, count| sum.saturating_add(*count))
     }

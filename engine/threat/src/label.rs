@@ -3,27 +3,23 @@
 use crate::{Example, ThreatClass, ThreatId, Timestamp};
 use serde::{Deserialize, Serialize};
 
-/// What a threat turned out to be.
+/// An analyst's classification of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Classification {
-    /// An attack.
     TruePositive,
-    /// None.
     FalsePositive,
 }
 
-/// A finding's label, with all that is needed to learn from it after the finding is gone.
+/// A finding's label, with everything needed to train on it after the finding is deleted.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Label {
-    /// The finding.
     pub finding: ThreatId,
-    /// The class under which it was reported.
+    /// The class under which the finding was reported.
     pub class: ThreatClass,
-    /// The analyst's classification.
     pub classification: Classification,
-    /// When it was given.
+    /// The time at which the label was assigned.
     pub given: Timestamp,
-    /// The finding's kept verdicts, with what the voters saw.
+    /// The finding's examples, including their model inputs.
     pub examples: Vec<Example>,
 }

@@ -1,8 +1,10 @@
-//! The nouns of Watchfire: what a sensor reported (`event`), what the ensemble answered
-//! (`verdict`), what is bad about whom (`threat`), and the values they are made of.
+//! The domain model of Watchfire: the events that sensors report ([`event`]), the pipeline's result
+//! for each event ([`verdict`]), the findings that verdicts are folded into ([`findings`]), and
+//! their supporting value types.
 //!
-//! Nothing here decides anything, reads a clock or touches the host. Every other crate may use this
-//! one; this one uses no other member.
+//! This crate has no detection logic, reads no clock and does no I/O. It depends on no other
+//! workspace crate, so all of them can use it. Start reading at [`Event`], then [`Verdict`] and
+//! [`Finding`].
 
 pub mod batch;
 pub mod codec;
@@ -24,7 +26,7 @@ pub mod threats;
 pub mod time;
 pub mod verdict;
 
-/// Short text: inline up to 24 bytes, so that ids, services and states cost no allocation.
+/// A string stored inline up to 24 bytes, so that IDs, services and states need no allocation.
 pub type Text = compact_str::CompactString;
 
 pub use batch::{EventBatch, IntakeCounts, SourceId, SourceNames, Span};

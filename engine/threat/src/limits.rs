@@ -1,62 +1,69 @@
-//! Every limit that more than one crate needs, with its why. A limit that one crate alone needs
-//! stands there.
+//! Limits shared by several crates, each with its rationale. A limit that only one crate needs is
+//! defined in that crate.
 
-/// Events in a batch: 256 keep a batch's vectors in the second-level cache and a batch's scoring
-/// under 3 ms, so that the 10 ms latency target leaves room for queueing.
+/// The maximum number of events in a batch. At 256, a batch's vectors fit into the L2 cache and
+/// scoring takes under 3 ms, which leaves time for queueing within the 10 ms latency target.
 pub const BATCH_EVENTS: usize = 256;
 
-/// Events at which batches that are joined go to the shards. Logs that are merged by time have some
-/// dozen in a batch: too few to pay for a message, or for fetching a model into the cache.
+/// The number of events at which a joined batch is dispatched. Logs merged by time yield batches of
+/// a few dozen events, too few to amortize a message or loading a model into the cache.
 pub const JOINED_EVENTS: usize = 2 * BATCH_EVENTS;
 
-/// Batches that are joined at most, so that few wait for one that is late.
+/// The maximum number of batches joined into one, so that few wait for a late one.
 pub const JOINED_BATCHES: usize = 32;
 
-/// Seconds of event time that a batch may span. Sources are merged by the first events of their
-/// batches: a batch of a quiet log that spanned hours would carry windows into the future, and
-/// hold back what the same entity does in another log until then.
+/// The maximum span of event time in a batch.
+///
+/// Sources are merged by the first event of each batch. A batch from a quiet log that spanned hours
+/// would advance windows into the future and delay the same entity's events from other logs.
 pub const BATCH_SPAN_SECS: f64 = 30.0;
 
-/// A longer record is quarantined, not buffered: the largest real records seen (process events with
-/// command lines) stay under 64 KiB, and a source must not make us hold its whole line.
+/// The maximum size of a record. Longer ones are quarantined rather than buffered, so that a source
+/// cannot exhaust memory. The largest real records observed, process events with command lines, are
+/// under 64 KiB.
 pub const RECORD_BYTES: usize = 1 << 20;
 
-/// Bytes of one encoded value, checked before anything is allocated (see `codec`).
+/// The maximum size of an encoded value, checked before allocating (see `codec`).
 pub const CODEC_BYTES: usize = 64 << 20;
 
-/// Levels of values inside of values that are read from bytes: the parsers of logs stop at 32, and
-/// this many take a few kilobytes of stack.
+/// The maximum nesting depth of a decoded value. Log parsers stop at 32, and this depth uses a few
+/// kilobytes of stack.
 pub const VALUE_DEPTH: usize = 40;
 
-/// Quarantined records kept with position and reason; further ones are only counted.
+/// The number of quarantined records stored with position and reason. Further ones are only
+/// counted.
 pub const QUARANTINE_KEPT: usize = 1_000;
 
-/// Bytes of a quarantined record that are kept to show what it looked like.
+/// The size in bytes of the excerpt stored for a quarantined record.
 pub const QUARANTINE_EXCERPT: usize = 200;
 
-/// Entities with compact state per node: at 256 bytes each they fill a quarter of the 600 MB budget
-/// twice over.
+/// The maximum number of entities with compact state per node. At 256 bytes each, they use 256 MB
+/// of the 600 MB budget.
 pub const ENTITIES_COMPACT: usize = 1_000_000;
 
-/// Entities with full windows and sequence state; the least recently seen falls back to compact.
+/// The maximum number of entities with full windows and sequence state. The least recently seen
+/// entity is demoted to compact state.
 pub const ENTITIES_HOT: usize = 50_000;
 
-/// An event that was over so long before the newest of its sending host began is late. It is
-/// analyzed, but trains no account profile.
+/// An event is late if it ended this long before the newest event from its sending host started. A
+/// late event is analyzed but does not train account profiles.
 pub const LATE_SECONDS: f64 = 60.0;
 
-/// Messages on their way through one shard before its sources are held back: enough to keep every
+/// The number of in-flight messages per shard before backpressure applies: enough to keep every
 /// stage busy, few enough that a batch waits under 10 ms.
 pub const SHARD_CREDITS: usize = 8;
 
-/// Indicators (peers, ports, names) kept in one threat; more are counted.
+/// The number of indicators (peers, ports, names) stored per finding. Further ones are only
+/// counted.
 pub const THREAT_INDICATORS: usize = 32;
 
-/// Rules listed in one finding, which covers one class on one entity for an hour; more are counted.
+/// The number of rules listed per finding, which covers one class on one entity for an hour.
+/// Further ones are only counted.
 pub const THREAT_RULES: usize = 128;
 
-/// Events at the start of a finding that always become examples.
+/// The number of initial events of a finding that always become examples.
 pub const FIRST_EXAMPLES: usize = 3;
 
-/// Examples of one finding at most: one for each rule, and as many that are more severe.
+/// The maximum number of examples per finding: one per rule, plus as many for increases in
+/// severity.
 pub const THREAT_EXAMPLES: usize = 2 * THREAT_RULES;

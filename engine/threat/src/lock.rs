@@ -1,9 +1,9 @@
-//! How a mutex is taken everywhere.
+//! Mutex locking that ignores poisoning.
 
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
-/// Waits for the value. What it guards is never left half changed: a thread that panicked while it
-/// held the value has ended, and the others go on with it.
+/// Locks `mutex`, ignoring poisoning. Guarded values are never left half updated, so other threads
+/// can continue after one panics.
 pub fn lock<T: ?Sized>(held: &Mutex<T>) -> MutexGuard<'_, T> {
     held.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -1,63 +1,59 @@
-//! Planted bugs, by which the checkers of chaos experiments are checked: a checker that has never
-//! seen its bug proves nothing.
+//! Deliberate bugs for mutation testing of the chaos checkers. A checker that has never caught its
+//! bug proves nothing.
 //!
-//! They are compiled in with the feature `mutants` alone, and then do nothing until one is made
-//! [`live`] for the thread that runs a simulation. Without the feature [`is_live`] is the constant
-//! `false` and nothing of them is left in the program.
+//! Mutants are compiled only with the `mutants` feature and do nothing until [`set_live`] enables
+//! one on the simulation's thread. Without the feature, [`is_live`] is the constant `false` and the
+//! mutated code is optimized out.
 
-/// How rarely a bug shows, and so how many seeds may pass before it is found.
+/// The rarity of a mutant's symptoms, which determines how many seeds may be needed to detect it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Class {
-    /// It shows in most runs with faults.
+    /// Visible in most runs with faults.
     Loud,
-    /// It needs faults to meet.
+    /// Needs a combination of faults.
     Medium,
-    /// It needs a rare course.
+    /// Needs a rare interleaving.
     Rare,
 }
 
-/// Where a bug can show.
+/// The kind of simulation in which a mutant can be detected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum World {
-    /// In what the engine decides.
+    /// The simulation of the engine's state machines.
     Virtual,
-    /// In what stands around it: consensus on disks, what is answered to others.
+    /// The in-process cluster, which adds consensus storage and responses to peers.
     InProcess,
 }
 
 macro_rules! mutants {
     ($($name:ident $class:ident $world:ident $says:literal,)+) => {
-        /// A planted bug.
+        /// A deliberate bug.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
         pub enum Mutant {
             $(#[doc = $says] $name,)+
         }
 
         impl Mutant {
-            /// All of them.
             pub const ALL: &[Self] = &[$(Self::$name),+];
 
-            /// Its name.
             pub const fn name(self) -> &'static str {
                 match self { $(Self::$name => stringify!($name),)+ }
             }
 
-            /// What is wrong with it live.
+            /// Describes the faulty behavior.
             pub const fn says(self) -> &'static str {
                 match self { $(Self::$name => $says,)+ }
             }
 
-            /// How rarely it shows.
             pub const fn class(self) -> Class {
                 match self { $(Self::$name => Class::$class,)+ }
             }
 
-            /// Where it can show.
             pub const fn world(self) -> World {
                 match self { $(Self::$name => World::$world,)+ }
             }
 
-            /// Seeds of its world within which it has to be found.
+            /// Returns the number of seeds within which the mutant must be detected.
             pub const fn seeds(self) -> u64 {
                 match (self.class(), self.world()) {
                     (Class::Loud, _) => 20,
@@ -112,7 +108,7 @@ mutants! {
     FailedSyncForgotten Rare InProcess "a failed sync is taken for a good one",
 }
 
-/// Whether this program has them.
+/// Whether this build includes the mutants.
 pub const COMPILED: bool = cfg!(feature = "mutants");
 
 #[cfg(feature = "mutants")]
@@ -120,7 +116,8 @@ std::thread_local! {
     static LIVE: std::cell::Cell<Option<Mutant>> = const { std::cell::Cell::new(None) };
 }
 
-/// Makes a bug live for this thread, or none; nothing in a program without them.
+/// Enables `mutant` on this thread, or disables all with `None`. Does nothing in a build without
+/// mutants.
 pub fn live(mutant: Option<Mutant>) {
     #[cfg(feature = "mutants")]
     LIVE.set(mutant);
@@ -128,13 +125,13 @@ pub fn live(mutant: Option<Mutant>) {
     let _ = mutant;
 }
 
-/// Whether this bug is live here.
+/// Returns whether `mutant` is enabled on this thread.
 #[cfg(feature = "mutants")]
 pub fn is_live(mutant: Mutant) -> bool {
     LIVE.get() == Some(mutant)
 }
 
-/// Whether this bug is live here: never, in a program without them.
+/// Returns `false`, because this build has no mutants.
 #[cfg(not(feature = "mutants"))]
 pub const fn is_live(_mutant: Mutant) -> bool {
     false

@@ -1,22 +1,24 @@
-//! Admission to a table of findings that all senders and classes share.
+//! Fair-share admission to a finding table that all senders and classes share.
 //!
-//! The first three quarters are open to everyone. After that, a sender that already holds its share
-//! for a kind of finding gets no more, and in the last eighth neither does a kind that holds its
-//! share. All shares together are smaller than that eighth, so every kind always finds room.
+//! The first three quarters of the table are open to all. Beyond that, a sender that holds its
+//! share for a kind of finding gets no more. In the last eighth, neither does a kind that holds its
+//! share. All shares together are smaller than that eighth, so every kind always has capacity.
 
 use crate::{Severity, ThreatClass};
 use std::collections::BTreeMap;
 
-/// Shares in a table: 19 classes at two levels take 38 of them, which is under an eighth.
+/// The number of shares in a table. 19 classes at two severity levels use 38, which is under an
+/// eighth.
 const SHARES: usize = 400;
 
 /// The smallest share, so that small tables are simply first come, first served.
 const MIN_SHARE: usize = 250;
 
-/// A class, and whether the finding is at least high: noise must not crowd out severe findings.
+/// A class, and whether the severity is at least high, so that noise cannot crowd out severe
+/// findings.
 type Kind = (ThreatClass, bool);
 
-/// The account that a finding's room is charged to.
+/// The account to which a finding's space is charged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Holder {
     sender: u64,
@@ -30,7 +32,7 @@ impl Holder {
     }
 }
 
-/// Room in use, by holder.
+/// The usage of a finding table, by holder.
 #[derive(Clone, Debug)]
 pub struct Quota {
     capacity: usize,

@@ -1,4 +1,4 @@
-//! How bad a thing is, in OCSF's scale.
+//! Severity levels on the OCSF scale.
 
 use serde::{Deserialize, Serialize};
 
@@ -9,30 +9,30 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "lowercase")]
 #[repr(u8)]
 pub enum Severity {
-    /// Worth keeping, nothing to do.
+    /// Needs no action.
     #[default]
     Informational = 1,
-    /// Look when there is time.
+    /// Review when time permits.
     Low = 2,
-    /// Look today.
+    /// Review today.
     Medium = 3,
-    /// Look now.
+    /// Review immediately.
     High = 4,
-    /// Act now.
+    /// Respond immediately.
     Critical = 5,
 }
 
 impl Severity {
-    /// All, from the least.
+    /// All levels, lowest first.
     pub const ALL: [Self; 5] =
         [Self::Informational, Self::Low, Self::Medium, Self::High, Self::Critical];
 
-    /// OCSF `severity_id`.
+    /// Returns the OCSF `severity_id`.
     pub const fn id(self) -> u8 {
         self as u8
     }
 
-    /// The OCSF caption.
+    /// Returns the OCSF caption.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Informational => "Informational",
@@ -43,7 +43,7 @@ impl Severity {
         }
     }
 
-    /// From an OCSF `severity_id` or a caption, case-insensitively.
+    /// Parses an OCSF `severity_id` or a case-insensitive caption.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|s| {
             s.name().eq_ignore_ascii_case(text) || text.parse::<u8>().is_ok_and(|id| id == s.id())

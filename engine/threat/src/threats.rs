@@ -1,4 +1,4 @@
-//! What is bad about whom: a record that folds many verdicts about one entity, class and hour.
+//! Findings. A finding aggregates the verdicts for one entity, class and hour.
 
 use crate::entity::Entity;
 use crate::{DetectorKind, Severity, Text, Timestamp};
@@ -6,52 +6,52 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::fmt;
 
-/// What kind of bad thing, with its usual ATT&CK technique.
+/// The kind of attack that a finding reports, with its typical ATT&CK technique or tactic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ThreatClass {
     /// Probing many ports or hosts (T1046).
     Scan,
-    /// Guessing credentials (T1110).
+    /// Credential guessing (T1110).
     BruteForce,
-    /// Regular contact with a controller (T1071).
+    /// Beaconing to a C2 server (T1071).
     CommandAndControl,
-    /// Generated names looked up (T1568.002).
+    /// Lookups of algorithmically generated domains (T1568.002).
     DomainGeneration,
-    /// Data in DNS (T1071.004).
+    /// Data tunneled through DNS (T1071.004).
     DnsTunnel,
-    /// Much data going out (T1048).
+    /// Large outbound transfers (T1048).
     Exfiltration,
-    /// One account or host reaching into many (T1021).
+    /// One account or host accessing many hosts (T1021).
     LateralMovement,
-    /// An account acting unlike itself (T1078).
+    /// An account deviating from its baseline (T1078).
     InsiderMisuse,
-    /// Another product's alert or a rule without a closer class.
+    /// A third-party alert, or a rule without a more specific class.
     Signature,
-    /// Voters agree that it is unlike the benign traffic, and no rule names it.
+    /// Activity that the voters flag as anomalous and that no rule classifies.
     Anomaly,
-    /// Getting in: mail, websites, exposed services (ATT&CK's tactic TA0001).
+    /// Entry through mail, websites or exposed services (TA0001).
     InitialAccess,
-    /// Running code that is not wanted (TA0002).
+    /// Execution of malicious code (TA0002).
     Execution,
-    /// Staying: services, tasks, accounts, keys (TA0003).
+    /// Persistence through services, tasks, accounts or keys (TA0003).
     Persistence,
-    /// Becoming more than one was (TA0004).
+    /// Gaining higher privileges (TA0004).
     PrivilegeEscalation,
-    /// Hiding, and switching off who might see it (TA0005).
+    /// Hiding activity or disabling defenses (TA0005).
     DefenceEvasion,
-    /// Taking passwords, hashes and tickets (TA0006; guessing them is [`Self::BruteForce`]).
+    /// Theft of passwords, hashes and tickets (TA0006). Guessing them is [`Self::BruteForce`].
     CredentialTheft,
-    /// Looking around on a host or in a directory (TA0007; of the network [`Self::Scan`]).
+    /// Host or directory enumeration (TA0007). Network enumeration is [`Self::Scan`].
     Discovery,
-    /// Gathering what to take away (TA0009).
+    /// Gathering data for exfiltration (TA0009).
     Collection,
-    /// Destroying, encrypting, or making recovery impossible (TA0040).
+    /// Destroying or encrypting data, or inhibiting recovery (TA0040).
     Impact,
 }
 
-/// Which techniques of ATT&CK tell of a tactic on a host; of those with several tactics, the one
-/// that they serve most. The part before the dot decides.
+/// The ATT&CK techniques of each host tactic, without sub-techniques. A technique with several
+/// tactics is listed under its primary one.
 const TACTICS: &[(ThreatClass, &[u16])] = &[
     (ThreatClass::InitialAccess, &[1091, 1133, 1189, 1190, 1195, 1199, 1200, 1566]),
     (
@@ -99,7 +99,7 @@ const TACTICS: &[(ThreatClass, &[u16])] = &[
 ];
 
 impl ThreatClass {
-    /// All, in a fixed order.
+    /// All classes, in a fixed order.
     pub const ALL: [Self; 19] = [
         Self::Scan,
         Self::BruteForce,
@@ -122,7 +122,7 @@ impl ThreatClass {
         Self::Impact,
     ];
 
-    /// A stable short name.
+    /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Scan => "scan",
@@ -147,7 +147,7 @@ impl ThreatClass {
         }
     }
 
-    /// Words for a person.
+    /// Returns the human-readable title.
     pub const fn title(self) -> &'static str {
         match self {
             Self::Scan => "Network scan",
@@ -172,7 +172,8 @@ impl ThreatClass {
         }
     }
 
-    /// The ATT&CK technique when the evidence names none; `None` for what could be anything.
+    /// Returns the default ATT&CK technique, used if the evidence has none. Broad classes have no
+    /// default.
     pub const fn technique(self) -> Option<&'static str> {
         match self {
             Self::Scan => Some("T1046"),
@@ -187,7 +188,7 @@ impl ThreatClass {
         }
     }
 
-    /// The class that a technique tells of, if one does.
+    /// Returns the class of an ATT&CK technique, if it has one.
     pub fn of_technique(technique: &str) -> Option<Self> {
         let base = technique.split('.').next().unwrap_or(technique);
         Some(match (technique, base) {
@@ -214,15 +215,17 @@ impl ThreatClass {
         })
     }
 
-    /// Whether it is something that was done on a host, told of by the host itself.
+    /// Returns whether the class describes activity on a host, as reported by that host's logs.
     pub fn is_on_host(self) -> bool {
         TACTICS.iter().any(|(class, _)| *class == self)
     }
 }
 
-/// The identity of a threat: hash of entity, class and event-time hour. A replay finds the same id.
-/// Serialised as its 32 hex digits where a person may read it (a JSON number of 128 bits loses its
-/// low digits in most readers), as the number in binary codecs.
+/// The ID of a finding: a hash of its entity, class and event-time hour, so a replay yields the
+/// same ID.
+///
+/// Human-readable formats use 32 hex digits, because most JSON parsers lose precision on 128-bit
+/// numbers. Binary formats use the integer.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct ThreatId(pub u128);
 
@@ -244,9 +247,9 @@ impl<'de> Deserialize<'de> for ThreatId {
 }
 
 impl ThreatId {
-    /// The id of what `entity` did of `class` in that event-time hour.
+    /// Derives the ID of the finding for `entity`, `class` and the event-time `hour`.
     pub fn of(entity: &Entity, class: ThreatClass, hour: i64) -> Self {
-        // All in one piece: it is short, and hashing it in parts takes several times as long.
+        // The input is short, so hashing it in one call is several times faster than incrementally.
         let hour = hour.to_le_bytes();
         let (kind, name) = (entity.kind().as_bytes(), class.name().as_bytes());
         let bytes =
@@ -277,23 +280,23 @@ impl std::str::FromStr for ThreatId {
     }
 }
 
-/// A set of indicators with a cap: the most frequent seen so far, and how many distinct were turned
-/// away.
+/// A bounded set of indicators with their counts. Once it is full, new indicators are only counted
+/// in total.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Indicators {
-    /// Indicator to count.
+    /// The count of each stored indicator.
     pub kept: BTreeMap<Text, u64>,
-    /// Sightings that found no room.
+    /// Occurrences of indicators that did not fit.
     pub turned_away: u64,
 }
 
 impl Indicators {
-    /// Counts a sighting.
+    /// Adds `count` occurrences of `indicator`.
     pub fn add(&mut self, indicator: &str, count: u64) {
         self.add_within(crate::limits::THREAT_INDICATORS, indicator, count);
     }
 
-    /// Counts a sighting, in a set of at most `limit` indicators.
+    /// Adds `count` occurrences of `indicator`, storing at most `limit` distinct indicators.
     pub fn add_within(&mut self, limit: usize, indicator: &str, count: u64) {
         if let Some(c) = self.kept.get_mut(indicator) {
             *c += count;
@@ -304,7 +307,7 @@ impl Indicators {
         }
     }
 
-    /// The kept ones, most frequent first, ties by name.
+    /// Returns the stored indicators, most frequent first, with ties ordered by name.
     pub fn top(&self) -> Vec<(&Text, u64)> {
         let mut all: Vec<_> = self.kept.iter().map(|(k, &c)| (k, c)).collect();
         all.sort_by(|a, b| b.1.cmp(&a.1).then(a.0.cmp(b.0)));
@@ -312,35 +315,32 @@ impl Indicators {
     }
 }
 
-/// A threat: everything that verdicts said about one entity, class and hour.
+/// The aggregate of all flagged verdicts for one entity, class and hour.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Threat {
-    /// Its identity.
     pub id: ThreatId,
-    /// Who.
     pub entity: Entity,
-    /// What.
     pub class: ThreatClass,
-    /// ATT&CK technique, if the evidence or the class names one.
+    /// The ATT&CK technique from the evidence or the class, if any.
     pub technique: Option<Text>,
-    /// The greatest severity of its verdicts.
+    /// The highest severity among the verdicts.
     pub severity: Severity,
-    /// The greatest score of its verdicts.
+    /// The highest score among the verdicts.
     pub score: f32,
     /// Event time of the first verdict.
     pub first_seen: Timestamp,
     /// Event time of the last verdict.
     pub last_seen: Timestamp,
-    /// Verdicts folded in.
+    /// The number of verdicts.
     pub count: u64,
-    /// Whom it was done to, or with: peers with ports, accounts, names.
+    /// The other parties involved: peers with ports, accounts and names.
     pub targets: Indicators,
     /// Rules that matched, by title.
     pub rules: Indicators,
-    /// How often each voter took it for a threat.
+    /// The number of verdicts that each voter flagged.
     pub voters: BTreeMap<DetectorKind, u64>,
-    /// Voters that were missing in some of its verdicts.
+    /// The number of verdicts from which each voter was missing.
     pub missing: BTreeMap<DetectorKind, u64>,
-    /// Ground-truth labels of its events, where the capture has them.
+    /// The ground-truth labels of the events, if the capture has them.
     pub labels: Indicators,
 }

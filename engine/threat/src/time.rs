@@ -1,59 +1,59 @@
-//! Event time. There is no clock here: callers pass the time in.
+//! Event time. This module reads no clock; callers pass the time in.
 
 use serde::{Deserialize, Serialize};
 
-/// Microseconds in a second.
 const MICROS: i64 = 1_000_000;
 
-/// A point of event time: microseconds since the Unix epoch, UTC.
+/// A point in event time, in microseconds since the Unix epoch (UTC).
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 pub struct Timestamp(i64);
 
 impl Timestamp {
-    /// From whole microseconds since the epoch.
+    /// Creates a timestamp from microseconds since the epoch.
     pub const fn from_micros(micros: i64) -> Self {
         Self(micros)
     }
 
-    /// From seconds since the epoch; `None` when not finite or outside of ±292,000 years.
+    /// Creates a timestamp from seconds since the epoch. Returns `None` if `secs` is not finite or
+    /// beyond ±292,000 years.
     pub fn from_secs_f64(secs: f64) -> Option<Self> {
         let micros = (secs * MICROS as f64).round();
         (micros.is_finite() && micros.abs() < i64::MAX as f64).then_some(Self(micros as i64))
     }
 
-    /// Microseconds since the epoch.
+    /// Returns microseconds since the epoch.
     pub const fn micros(self) -> i64 {
         self.0
     }
 
-    /// Milliseconds since the epoch, as OCSF wants its `time`.
+    /// Returns milliseconds since the epoch, the unit of OCSF's `time`.
     pub const fn millis(self) -> i64 {
         self.0.div_euclid(1_000)
     }
 
-    /// Whole seconds since the epoch.
+    /// Returns whole seconds since the epoch.
     pub const fn secs(self) -> i64 {
         self.0.div_euclid(MICROS)
     }
 
-    /// Seconds since the epoch, with a fraction.
+    /// Returns fractional seconds since the epoch.
     pub fn secs_f64(self) -> f64 {
         self.0 as f64 / MICROS as f64
     }
 
-    /// Seconds from `earlier` to this; negative when time went backwards.
+    /// Returns the seconds elapsed since `earlier`, which is negative if `earlier` is later.
     pub fn since(self, earlier: Self) -> f64 {
         self.0.saturating_sub(earlier.0) as f64 / MICROS as f64
     }
 
-    /// The event-time hour that this falls in: part of a threat's identity.
+    /// Returns whole hours since the epoch, which are part of a finding's ID.
     pub const fn hour(self) -> i64 {
         self.0.div_euclid(3_600 * MICROS)
     }
 
-    /// This plus some seconds, saturating.
+    /// Adds `secs` seconds, saturating on overflow.
     pub fn plus_secs(self, secs: f64) -> Self {
         Self(self.0.saturating_add((secs * MICROS as f64) as i64))
     }

@@ -1,9 +1,11 @@
-//! What the ensemble answered for one event: votes, score, severity, rule hits, versions.
+//! Verdicts: the pipeline's result for one event, with its votes, score, severity, rule hits and
+//! model version.
 
 use crate::{Severity, Text};
 use serde::{Deserialize, Serialize};
 
-/// A kind of detector. Adding one adds a variant here and a line in the detection catalogue.
+/// The kind of a detector. A new detector needs a variant here and an entry in the detection
+/// catalog.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DetectorKind {
@@ -13,20 +15,20 @@ pub enum DetectorKind {
     Sequence,
     /// Variational mixture with Dirichlet categories.
     Bayes,
-    /// Distance to benign neighbours.
+    /// Distance to the nearest benign neighbors.
     Neighbours,
-    /// An account against its own past and its peers.
+    /// Compares an account with its own history and its peers.
     Users,
-    /// Boosted trees on labelled rows.
+    /// Boosted trees trained on labeled rows.
     Labelled,
 }
 
 impl DetectorKind {
-    /// All, in catalogue order.
+    /// All kinds, in catalog order.
     pub const ALL: [Self; 6] =
         [Self::Forest, Self::Sequence, Self::Bayes, Self::Neighbours, Self::Users, Self::Labelled];
 
-    /// A stable short name.
+    /// Returns the stable short name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Forest => "forest",
@@ -39,117 +41,113 @@ impl DetectorKind {
     }
 }
 
-/// Why a voter has nothing to say about an event.
+/// The reason a voter abstained on an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Abstention {
-    /// The event lacks what this voter looks at.
+    /// The event lacks the inputs that this voter needs.
     NothingToSay,
-    /// The bundle holds no model for this class of event.
+    /// The bundle has no model for this event class.
     NoModel,
 }
 
-/// Why a voter that should have voted did not.
+/// The reason an expected vote is missing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Absence {
-    /// No bundle yet: still learning.
+    /// No bundle has been trained yet.
     Learning,
-    /// Its actor is down or restarting.
+    /// The detector's actor is down or restarting.
     Down,
-    /// It did not answer before the deadline.
+    /// The detector timed out.
     Late,
-    /// It answered with an error.
+    /// The detector returned an error.
     Failed,
-    /// It answered with something that is not a number.
+    /// The detector returned NaN.
     NotANumber,
-    /// Its circuit breaker is open.
+    /// The detector's circuit breaker is open.
     BreakerOpen,
 }
 
-/// One voter's answer.
+/// One voter's result for an event.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ballot {
-    /// It scored the event.
+    /// The voter scored the event.
     Voted {
-        /// The detector's own score; higher is more anomalous.
+        /// The detector's raw score. Higher is more anomalous.
         score: f32,
-        /// −log10 of the calibrated probability that a benign event scores as high.
+        /// −log10 of the calibrated probability that a benign event scores at least as high.
         tail: f32,
-        /// It takes the event for a threat.
+        /// Whether the voter flags the event.
         threat: bool,
     },
-    /// Nothing to say.
     Abstained(Abstention),
-    /// Should have answered and did not.
+    /// The voter was expected to vote and did not.
     Missing(Absence),
 }
 
-/// A voter with its answer.
+/// A voter and its ballot.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Vote {
-    /// Who.
     pub detector: DetectorKind,
-    /// What.
     pub ballot: Ballot,
 }
 
-/// Who decided.
+/// The mechanism that decided a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum VerdictSource {
-    /// The voters: two of three, or both when one is missing.
+    /// The voters: two of three, or both if one is missing.
     Ml,
-    /// The always-running rules, since fewer than two voters could answer.
+    /// The rules alone, because fewer than two voters were available.
     Rules,
 }
 
 /// A rule that matched.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct RuleHit {
-    /// The rule's id, or its title where it has none.
+    /// The rule's ID, or its title if it has none.
     pub id: Text,
-    /// Its title.
     pub title: Text,
-    /// Its level.
+    /// The rule's level.
     pub severity: Severity,
-    /// Its ATT&CK technique (`T1046`), if it names one.
+    /// The rule's ATT&CK technique, such as `T1046`, if any.
     pub technique: Option<Text>,
-    /// The fields that matched, with their values; of a correlation the group and the count.
+    /// The matched fields and their values. For a correlation, the group and the count.
     pub fields: Vec<(Text, Text)>,
-    /// A correlation over several events.
+    /// Whether the rule is a correlation over several events.
     pub correlation: bool,
 }
 
-/// The ensemble's answer for one event.
+/// The pipeline's result for one event.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Verdict {
-    /// Place of the event in its batch.
+    /// The index of the event in its batch.
     pub event: u32,
-    /// It is a threat: two voters say so (or the voters and the labelled detector together, where
-    /// labels were shown to hold), or a rule of at least medium level matched.
+    /// Whether the event is flagged. That requires two voters, or the voters combined with the
+    /// labeled detector where the labels have been validated, or a rule match of at least medium
+    /// level.
     pub threat: bool,
-    /// Calibrated tail of the ensemble: the voters' weighted mean, calibrated again and kept on the
-    /// vote's side of the threshold; 0 when the rules decided alone.
+    /// The ensemble's calibrated tail score: the voters' weighted mean, recalibrated and clamped to
+    /// the same side of the threshold as the vote. It is 0 if the rules decided alone.
     pub score: f32,
-    /// How bad.
     pub severity: Severity,
-    /// Who decided.
     pub source: VerdictSource,
-    /// The three voters of this event's class.
+    /// The votes of the three voters for this event's class.
     pub votes: [Vote; 3],
-    /// Rules that matched: evidence in every verdict.
+    /// The rules that matched, regardless of `source`.
     pub rules: Vec<RuleHit>,
-    /// First eight bytes of the bundle's hash, and the snapshot number in it; 0 when learning.
+    /// The bundle's ID, made of the first eight bytes of its hash and its snapshot number. It is 0
+    /// before the first bundle.
     pub bundle: u64,
-    /// Hash of the inputs that the voters saw, so that a stored finding re-scores to identical
-    /// bits.
+    /// The hash of the model inputs, which verifies that a stored finding re-scores
+    /// bit-identically.
     pub inputs: u64,
 }
 
 impl Verdict {
-    /// The voters that should have answered and did not.
+    /// Returns the voters whose expected votes are missing, with the reasons.
     pub fn missing(&self) -> impl Iterator<Item = (DetectorKind, Absence)> + '_ {
         self.votes.iter().filter_map(|v| match v.ballot {
             Ballot::Missing(why) => Some((v.detector, why)),

@@ -1,7 +1,7 @@
-//! Civil time and the working day: dates of a timestamp, and each person's own hours.
+//! Civil time and users' working hours.
 //!
-//! All times are UTC: the simulated office stands on the Greenwich meridian and knows no summer
-//! time. Dates follow Hinnant, "chrono-compatible low-level date algorithms".
+//! All times are UTC: the simulated office is on the Greenwich meridian and has no daylight saving
+//! time. Date conversions follow Hinnant, "chrono-compatible low-level date algorithms".
 
 use threat::Timestamp;
 use threat::entropy::{Rng, mix64};
@@ -45,7 +45,7 @@ impl Civil {
         }
     }
 
-    /// `None` for a date that does not exist.
+    /// Converts to a timestamp. Returns `None` if the date does not exist.
     pub(super) fn timestamp(self) -> Option<Timestamp> {
         let y = self.year - i64::from(self.month <= 2);
         let era = y.div_euclid(400);
@@ -60,7 +60,8 @@ impl Civil {
         (Self::of(t) == self).then_some(t)
     }
 
-    /// Reads `2026-03-02T09:00:00Z`; the time or its seconds may be left out.
+    /// Parses a time such as `2026-03-02T09:00:00Z`. The seconds or the whole time of day may be
+    /// omitted.
     pub(super) fn parse(text: &str) -> Option<Self> {
         let text = text.strip_suffix('Z').unwrap_or(text);
         let (date, time) = text.split_once(['T', ' ']).unwrap_or((text, "00:00:00"));
@@ -78,28 +79,29 @@ impl Civil {
     }
 }
 
-/// Days since the epoch.
+/// Returns the number of days since the Unix epoch.
 pub(super) fn day(t: Timestamp) -> i64 {
     t.micros().div_euclid(DAY)
 }
 
-/// Hours since midnight.
+/// Returns the fractional hours since midnight.
 pub(super) fn hour_of_day(t: Timestamp) -> f64 {
     t.micros().rem_euclid(DAY) as f64 / 3.6e9
 }
 
-/// Saturday or Sunday.
+/// Returns whether `day` is a Saturday or Sunday.
 pub(super) fn weekend(day: i64) -> bool {
     // 1 January 1970 was a Thursday.
     matches!((day + 4).rem_euclid(7), 0 | 6)
 }
 
-/// That many hours after midnight of a day.
+/// Returns the time `hours` after midnight on `day`.
 pub(super) fn at(day: i64, hours: f64) -> Timestamp {
     Timestamp::from_micros(day * DAY + (hours * 3.6e9) as i64)
 }
 
-/// How busy an organisation's outside world is at that time: 1 at noon of a working day.
+/// Returns the relative level of external activity at `t`, which peaks at 1 around midday on a
+/// weekday.
 pub(super) fn daylight(t: Timestamp) -> f64 {
     let h = hour_of_day(t);
     let bump = (-((h - 13.0) / 4.5).powi(2)).exp();
@@ -107,7 +109,7 @@ pub(super) fn daylight(t: Timestamp) -> f64 {
     0.08 + 0.92 * bump * week
 }
 
-/// When one person works.
+/// One user's working hours.
 #[derive(Clone, Debug)]
 pub(super) struct Rhythm {
     seed: u64,
@@ -115,7 +117,7 @@ pub(super) struct Rhythm {
     end: f64,
     lunch: f64,
     lunch_hours: f64,
-    /// Sometimes works on a weekend.
+    /// Whether the user sometimes works on weekends.
     keen: bool,
 }
 
@@ -132,7 +134,7 @@ impl Rhythm {
         }
     }
 
-    /// From and to in hours of that day, or `None` when off.
+    /// Returns the start and end hour of work on `day`, or `None` on a day off.
     pub(super) fn hours(&self, day: i64) -> Option<(f64, f64)> {
         let mut rng = Rng::new(mix64(self.seed ^ day as u64));
         let shift = 0.3 * rng.normal().clamp(-2.5, 2.5);
@@ -150,7 +152,8 @@ impl Rhythm {
         })
     }
 
-    /// `t` if working then, else the next begin of work within two weeks.
+    /// Returns `t` if the user is working then, and otherwise the next start of work within two
+    /// weeks.
     pub(super) fn next_active(&self, t: Timestamp) -> Timestamp {
         if self.active(t) {
             return t;
@@ -168,7 +171,7 @@ impl Rhythm {
         at(today + 14, self.start)
     }
 
-    /// Whether this day's work begins within `secs` before `t`.
+    /// Returns whether the day's work started within `secs` before `t`.
     pub(super) fn just_started(&self, t: Timestamp, secs: f64) -> bool {
         self.hours(day(t)).is_some_and(|(from, _)| (0.0..secs).contains(&t.since(at(day(t), from))))
     }

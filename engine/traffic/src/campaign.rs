@@ -1,71 +1,72 @@
-//! The kinds of attack, their parameters, and the words that name them on a command line:
-//! `kind[:item,item,...]`, an item being a variant (`vertical`) or `key=value`.
-//! How each one behaves is in `attacks`.
+//! Attack campaigns, their parameters and their command-line syntax.
+//!
+//! The syntax is `kind[:item,item,...]`, where an item is a variant such as `vertical`, or
+//! `key=value`. The behaviour of each kind is in `attacks`.
 
 use super::scenario::{Error, number, range, seconds};
 use threat::ThreatClass;
 
-/// One attack to come.
+/// An attack to include in a scenario.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Campaign {
-    /// What it does.
     pub kind: CampaignKind,
-    /// Seconds after the scenario's start; drawn when `None`.
+    /// Start time in seconds after the scenario's start, or `None` for a random one.
     pub start: Option<f64>,
-    /// Seconds that it may last; to its natural end, or the scenario's, when `None`.
+    /// Maximum duration in seconds. With `None`, the attack runs until it or the scenario ends.
     pub duration: Option<f64>,
-    /// Multiplies rates and volumes: 1 is a usual attack, 0.1 a patient one, 10 a loud one.
+    /// Multiplier for rates and volumes: 1 is typical, 0.1 stealthy and 10 noisy.
     pub intensity: f64,
 }
 
-/// What an attack does.
+/// The kind of an attack, with its parameters.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum CampaignKind {
-    /// Probes ports (T1046).
+    /// Port scan (T1046).
     Scan(ScanShape),
-    /// Guesses passwords over SSH (T1110.001).
+    /// SSH password guessing (T1110.001).
     BruteForce {
-        /// Addresses that guess: 1, or a botnet that shares one list.
+        /// Number of source addresses. More than one is a botnet that shares a word list.
         sources: u16,
-        /// The last guess is right.
+        /// Whether the last guess succeeds.
         success: bool,
     },
-    /// Calls a controller over HTTPS at regular times (T1071.001).
+    /// C2 beaconing over HTTPS (T1071.001).
     Beacon {
-        /// Seconds between calls.
+        /// Seconds between beacons.
         period: f64,
-        /// Share of the period by which a call may come early or late, 0 to 1.
+        /// Maximum deviation from the period, as a fraction from 0 to 1.
         jitter: f64,
     },
-    /// Carries data in names and answers of DNS (T1071.004).
+    /// DNS tunnelling (T1071.004).
     DnsTunnel(TunnelRecord),
-    /// Uploads data to a host never seen before (T1048.002).
+    /// Exfiltration to a previously unseen host (T1048.002).
     Exfiltration {
-        /// In small pieces over hours instead of a few large ones.
+        /// Whether to send many small uploads over hours instead of a few large ones.
         slow: bool,
     },
-    /// Reaches from one machine into many with a stolen account (T1021).
+    /// Lateral movement with a stolen account (T1021).
     LateralMovement,
-    /// An account copies unusual data at an unusual hour and uploads it (T1078).
+    /// Insider data theft: unusual copies at an unusual hour, followed by an upload (T1078).
     Insider,
-    /// A document starts a script on a Windows desk; it ends with a server's backups gone (T1204).
+    /// A malicious document on a Windows workstation, leading to the deletion of a server's backups
+    /// (T1204).
     Intrusion,
-    /// A Linux web server obeys strangers, mines for them and lets them in again (T1505.003).
+    /// A web shell on a Linux server, followed by cryptomining and persistence (T1505.003).
     WebShell,
 }
 
-/// How a scan goes about it.
+/// The pattern of a port scan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ScanShape {
     /// Many ports of one machine.
     Vertical,
     /// One port of many machines.
     Horizontal,
-    /// Some ports of many machines, one probe now and then.
+    /// A few ports of many machines, at a low rate.
     Slow,
 }
 
-/// What kind of record a DNS tunnel asks for.
+/// The record type that a DNS tunnel queries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum TunnelRecord {
     /// `TXT`.
@@ -74,11 +75,10 @@ pub enum TunnelRecord {
     Null,
     /// `CNAME`.
     Cname,
-    /// All of them.
     Mixed,
 }
 
-/// Names of all kinds, in the order of [`CampaignKind`].
+/// The names of all kinds, in the order of [`CampaignKind`].
 pub const KINDS: [&str; 9] = [
     "scan",
     "brute-force",
@@ -95,11 +95,11 @@ pub(super) fn known() -> String {
     KINDS.join(", ")
 }
 
-/// Options that every kind has.
+/// The options common to all kinds.
 const COMMON: &str = "start=, duration=, intensity=";
 
 impl CampaignKind {
-    /// The kind's name, with its usual parameters; `None` when there is no such kind.
+    /// Returns the kind called `name` with its default parameters, or `None` if there is none.
     pub fn parse(name: &str) -> Option<Self> {
         Some(match name {
             "scan" => Self::Scan(ScanShape::Vertical),
@@ -115,7 +115,6 @@ impl CampaignKind {
         })
     }
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Scan(_) => KINDS[0],
@@ -130,7 +129,7 @@ impl CampaignKind {
         }
     }
 
-    /// Its ATT&CK technique.
+    /// Returns the ATT&CK technique ID.
     pub const fn technique(self) -> &'static str {
         match self {
             Self::Scan(_) => "T1046",
@@ -145,7 +144,7 @@ impl CampaignKind {
         }
     }
 
-    /// The class of threat that it should be found as.
+    /// Returns the finding class that detection should report.
     pub const fn class(self) -> ThreatClass {
         match self {
             Self::Scan(_) => ThreatClass::Scan,
@@ -155,7 +154,7 @@ impl CampaignKind {
             Self::Exfiltration { .. } => ThreatClass::Exfiltration,
             Self::LateralMovement => ThreatClass::LateralMovement,
             Self::Insider => ThreatClass::InsiderMisuse,
-            // How each begins; the rest of their stories is of other classes.
+            // These are the classes of the first step. Later steps belong to other classes.
             Self::Intrusion => ThreatClass::Execution,
             Self::WebShell => ThreatClass::Persistence,
         }
@@ -199,12 +198,12 @@ impl CampaignKind {
 }
 
 impl Campaign {
-    /// With a drawn start, to its natural end, at the usual intensity.
+    /// Creates a campaign with a random start, no duration limit and intensity 1.
     pub const fn new(kind: CampaignKind) -> Self {
         Self { kind, start: None, duration: None, intensity: 1.0 }
     }
 
-    /// Checks every number against its range.
+    /// Checks that every parameter is within its range.
     pub fn validate(&self) -> Result<(), Error> {
         range("intensity", self.intensity, 0.01, 100.0)?;
         if let Some(start) = self.start {

@@ -1,8 +1,7 @@
-//! The hands of every behaviour: a client that opens connections, looks names up and speaks TLS and
-//! HTTP.
+//! The network client that all behaviours use to emit connections, DNS lookups, TLS and HTTP.
 //!
-//! A client has its own randomness, ports and caches, so that no behaviour moves another: the same
-//! seed with one campaign more yields the same benign records.
+//! Each client has its own RNG, ports and caches, so behaviours do not affect each other. Adding a
+//! campaign to a scenario therefore leaves the benign records unchanged.
 
 use super::conn::{self, Shape};
 use super::draw::{between, lognormal};
@@ -16,22 +15,22 @@ use threat::entropy::{Rng, mix64};
 use threat::event::{ConnState, Protocol};
 use threat::{Text, Timestamp};
 
-/// Names and connections that one client remembers, as a browser's own caches are bounded.
+/// Maximum cached names and open connections per client, like a browser's bounded caches.
 const CACHE: usize = 256;
-/// An answer that took the organisation's resolver so many seconds came from outside.
+/// A lookup that takes the internal resolver more than this many seconds was forwarded upstream.
 const ASKED_OUTSIDE: f64 = 4e-3;
 
-/// What a TLS client asks for.
+/// The parameters of a TLS session.
 #[derive(Clone, Debug)]
 pub(super) struct Tls {
     pub name: Option<Text>,
     pub tls13: bool,
     pub resumed: bool,
-    /// How the server's chain validates where it can be seen.
+    /// The validation status of the server's chain, if the chain is visible.
     pub validation: &'static str,
-    /// Marks the client software; mixed into JA3.
+    /// Identifies the client software. It is mixed into the JA3 hash.
     pub software: u64,
-    /// Application bytes and turns; round trip and speed are filled in.
+    /// Application bytes and round trips. The RTT and speed are filled in later.
     pub shape: Shape,
 }
 
@@ -48,17 +47,17 @@ impl Tls {
     }
 }
 
-/// One process of one machine that talks.
+/// One networked process on one machine.
 #[derive(Clone, Debug)]
 pub(super) struct Client {
     pub rng: Rng,
     pub addr: IpAddr,
     pub linux: bool,
     pub campaign: Option<CampaignId>,
-    /// How many times faster than a person it lives: what it remembers ages so much faster, too.
+    /// Speed relative to a real user. Cache entries expire faster by the same factor.
     pub haste: f64,
     port: u16,
-    /// Until when a site's address is remembered, and until when a connection to it is open.
+    /// Expiry times of cached addresses and of open connections, by site.
     names: BTreeMap<usize, Timestamp>,
     open: BTreeMap<usize, Timestamp>,
 }
@@ -75,7 +74,7 @@ impl Client {
         self
     }
 
-    /// A new connection's id, from the next ephemeral port.
+    /// Allocates a connection ID with the next ephemeral port.
     pub(super) fn connect(&mut self, to: (IpAddr, u16), protocol: Protocol) -> ConnId {
         let port = if self.linux {
             between(&mut self.rng, 32_768, 60_999) as u16
@@ -96,7 +95,7 @@ impl Client {
         ConnId { uid, orig, orig_port: port, resp, resp_port, protocol }
     }
 
-    /// Seconds of a round trip now.
+    /// Samples the round-trip time to `to`, in seconds.
     pub(super) fn rtt(&mut self, to: IpAddr) -> f64 {
         let far = if is_local(self.addr) { to } else { self.addr };
         distance(far) * lognormal(&mut self.rng, 1.0, 0.12)
@@ -106,7 +105,7 @@ impl Client {
         net.emit(at, self.campaign, Body::Conn(conn));
     }
 
-    /// A TCP conversation; its id and end.
+    /// Emits an established TCP connection. Returns its ID and end time.
     pub(super) fn tcp(
         &mut self,
         net: &mut Net,
@@ -127,7 +126,7 @@ impl Client {
         (id, end)
     }
 
-    /// A TCP attempt that led to nothing.
+    /// Emits a failed TCP connection attempt.
     pub(super) fn attempt(
         &mut self,
         net: &mut Net,
@@ -141,7 +140,7 @@ impl Client {
         self.emit_conn(net, at, conn);
     }
 
-    /// A UDP exchange: (packets, bytes) of each side.
+    /// Emits a UDP exchange, given each side's packet and byte counts.
     pub(super) fn udp(
         &mut self,
         net: &mut Net,
@@ -171,8 +170,8 @@ impl Client {
         self.emit_conn(net, at, conn::icmp(id, echoes, answers, rtt));
     }
 
-    /// One DNS question to a server; when it was answered. `rtt` of `None`: nobody answers. What
-    /// the organisation's resolver cannot answer at once it asks outside.
+    /// Emits a DNS query to `server` and returns the time of the response. An `rtt` of `None` means
+    /// no response. On a cache miss, the internal resolver's upstream query is emitted too.
     pub(super) fn dns(
         &mut self,
         net: &mut Net,
@@ -192,7 +191,7 @@ impl Client {
             resolver.ask(net, at.plus_secs(2e-4), upstream, question, answer, wait);
         }
         if self.addr == server {
-            // It asks itself, which nobody else sees.
+            // The sensor does not see a server querying itself.
             return at.plus_secs(rtt.unwrap_or(0.0));
         }
         self.ask(net, at, server, question, answer, rtt)
@@ -232,7 +231,8 @@ impl Client {
         at.plus_secs(wait)
     }
 
-    /// Looks a site up unless its address is still remembered; when the client can go on.
+    /// Resolves a site unless its address is cached. Returns the time at which the address is
+    /// available.
     pub(super) fn resolve(&mut self, net: &mut Net, at: Timestamp, site: usize) -> Timestamp {
         if self.names.get(&site).is_some_and(|&until| until > at) {
             return at;
@@ -257,7 +257,7 @@ impl Client {
             (RCode::NoError, answers, ttl),
             Some(rtt),
         );
-        // Browsers ask for more than an address.
+        // Browsers also query AAAA or HTTPS records.
         let more = [QType::Aaaa, QType::Https][self.rng.below(2)];
         if self.rng.chance(0.45) {
             let alias: Vec<Text> = net.world.sites[site].alias.iter().cloned().collect();
@@ -275,7 +275,7 @@ impl Client {
         done
     }
 
-    /// What goes wrong in everyday look-ups: search suffixes and typing errors.
+    /// Occasionally emits a failed lookup caused by a search suffix or a typo.
     fn stumble(&mut self, net: &mut Net, at: Timestamp, name: &str, server: IpAddr) {
         let wrong: Text = match self.rng.below(1_000) {
             0..25 => format!("{name}.{}", names::CORP).into(),
@@ -288,7 +288,8 @@ impl Client {
         self.dns(net, before, server, (wrong, QType::A), missing, Some(rtt));
     }
 
-    /// Whether a connection to the site is still open; if not, one is until `idle` after `at`.
+    /// Returns whether a connection to the site is still open. If not, records a new one that stays
+    /// open for `idle` seconds.
     pub(super) fn reuses(&mut self, at: Timestamp, site: usize, idle: f64) -> bool {
         let open = self.open.get(&site).is_some_and(|&until| until > at);
         if !open {
@@ -297,7 +298,7 @@ impl Client {
         open
     }
 
-    /// A TLS session over TCP; its end.
+    /// Emits a TLS session and its TCP connection. Returns the end time.
     pub(super) fn tls(
         &mut self,
         net: &mut Net,
@@ -332,7 +333,8 @@ impl Client {
                 ],
             )
         };
-        // A server always picks the same; clients of one kind always offer the same.
+        // A server always picks the same parameters, and the same client software always offers the
+        // same ones.
         let server = threat::Host::Ip(id.resp).hash64();
         let client = mix64(tls.software ^ u64::from(self.linux) << 40);
         let wide = |h: u64| (u128::from(mix64(h)) << 64) | u128::from(mix64(h ^ 0x5a5a));
@@ -351,7 +353,7 @@ impl Client {
         }
     }
 
-    /// HTTP requests on a connection of their own; its end.
+    /// Emits HTTP requests on a new connection. Returns the end time.
     pub(super) fn http(
         &mut self,
         net: &mut Net,
@@ -393,7 +395,7 @@ impl Client {
         end
     }
 
-    /// Asks a web proxy for a way to a site, over which those bytes pass.
+    /// Emits a `CONNECT` tunnel through a web proxy.
     pub(super) fn tunnel(&mut self, net: &mut Net, at: Timestamp, proxy: IpAddr, to: Through<'_>) {
         let (site, port) = to.site;
         let shape = Shape { idle: to.idle, ..Shape::new(to.up + 240, to.down + 90, 0.0) };
@@ -416,24 +418,24 @@ impl Client {
         net.emit(asked, self.campaign, Body::Http(Box::new(http)));
     }
 
-    /// The browser of this machine, as it names itself.
+    /// Returns a browser user agent for this machine.
     pub(super) fn agent(&mut self) -> &'static str {
         names::browser(&mut self.rng, self.linux)
     }
 }
 
-/// What passes through a web proxy.
+/// The traffic in a proxy tunnel.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Through<'a> {
-    /// Name and port of the site.
+    /// The destination's name and port.
     pub site: (&'a Text, u16),
     pub up: u64,
     pub down: u64,
-    /// Seconds in which the way stays open for nothing.
+    /// Seconds for which the tunnel stays idle.
     pub idle: f64,
 }
 
-/// An HTTP request, perhaps followed by more of its kind.
+/// An HTTP request, optionally followed by similar ones.
 #[derive(Clone, Debug)]
 pub(super) struct Request<'a> {
     pub host: &'a Text,
@@ -443,7 +445,7 @@ pub(super) struct Request<'a> {
     pub down: u64,
     pub status: u16,
     pub mime: &'static str,
-    /// Further requests to other paths on the same connection.
+    /// Number of further requests for other paths on the same connection.
     pub repeats: u32,
 }
 

@@ -1,9 +1,11 @@
-//! Connections that could have been: packets, bytes on the wire, history letters and state agree,
-//! as Zeek's `conn.log` documents them. All records of connections are made here.
+//! Builds all connection records. Packet counts, wire bytes, history and state are mutually
+//! consistent, as documented for Zeek's `conn.log`.
 //!
-//! Laws (tested): a direction has payload exactly when its history letter (`D`, `d`) is there;
-//! bytes on the wire are at least payload plus headers and fit the packets; the state's letters are
-//! there.
+//! Tests check these invariants:
+//!
+//! - A direction has payload if and only if the history contains its letter (`D` or `d`).
+//! - Wire bytes are at least payload plus headers, and fit into the packet count.
+//! - The history matches the state.
 
 use super::draw::{between, lognormal};
 use super::record::{Conn, ConnId};
@@ -13,38 +15,38 @@ use threat::event::ConnState;
 
 /// Payload of a full TCP segment on an Ethernet path with timestamps.
 const SEGMENT: u64 = 1_448;
-/// Largest UDP payload that Ethernet carries in one piece.
+/// Largest UDP payload that fits into one Ethernet frame.
 const DATAGRAM: u64 = 1_472;
 
-/// What passed over a TCP connection.
+/// The traffic profile of a TCP connection.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Shape {
     /// Payload bytes of the originator.
     pub up: u64,
     /// Payload bytes of the responder.
     pub down: u64,
-    /// Requests with answers: no fewer data packets than this.
+    /// Number of request-response exchanges, which is the minimum number of data packets.
     pub turns: u64,
-    /// Seconds of a round trip.
+    /// Round-trip time, in seconds.
     pub rtt: f64,
-    /// Seconds in which nothing but waiting happens.
+    /// Idle time, in seconds.
     pub idle: f64,
-    /// Bytes a second.
+    /// Throughput, in bytes per second.
     pub speed: f64,
-    /// The responder speaks first (SSH, SMTP).
+    /// Whether the responder sends first, as in SSH and SMTP.
     pub greets: bool,
-    /// TCP timestamps: 52 bytes of headers instead of 40.
+    /// Whether TCP timestamps are used, which makes headers 52 bytes instead of 40.
     pub stamps: bool,
 }
 
 impl Shape {
-    /// A short exchange of one request.
+    /// Creates the profile of a single short exchange.
     pub(super) const fn new(up: u64, down: u64, rtt: f64) -> Self {
         Self { up, down, turns: 1, rtt, idle: 0.0, speed: 4e6, greets: false, stamps: true }
     }
 }
 
-/// A TCP connection that was established. `state` is one of S1, S2, S3, SF, RSTO, RSTR.
+/// Builds an established TCP connection. `state` is one of S1, S2, S3, SF, RSTO and RSTR.
 pub(super) fn tcp(
     id: ConnId,
     service: Option<&'static str>,
@@ -76,7 +78,7 @@ pub(super) fn tcp(
     let header = if shape.stamps { 52 } else { 40 };
     let syn = if shape.stamps { 8 } else { 12 };
     let wire = |bytes: u64, packets: u64, lost: u64| {
-        // A retransmission repeats a segment, or what little there was.
+        // A retransmission repeats one segment, or the whole payload if that is smaller.
         bytes + packets * header + syn + lost * bytes.min(SEGMENT)
     };
     let transfer = (shape.up + shape.down) as f64 / shape.speed;
@@ -135,14 +137,14 @@ fn history(
     h
 }
 
-/// A TCP attempt without a conversation. `state` is one of S0, REJ, RSTOS0, SH; anything else
-/// becomes traffic whose beginning was missed (OTH).
+/// Builds a failed TCP attempt. `state` is one of S0, REJ, RSTOS0 and SH. Any other state yields
+/// midstream traffic (OTH).
 pub(super) fn attempt(id: ConnId, state: ConnState, rtt: f64, rng: &mut Rng) -> Conn {
-    // (history, packets and bytes of each side, duration)
+    // The history, each side's packet count and packet size, and the duration.
     let (letters, sent, answered, duration) = match state {
         ConnState::S0 => {
             let tries = [1u32, 1, 1, 2, 3, 4][rng.below(6)];
-            // Retries double their wait from a second on.
+            // The retransmission timeout starts at one second and doubles.
             let wait = f64::from((1u32 << (tries - 1)) - 1) * rng.range(0.99, 1.04);
             ("S", (u64::from(tries), 60), (0, 0), (tries > 1).then_some(wait))
         }
@@ -171,7 +173,7 @@ pub(super) fn attempt(id: ConnId, state: ConnState, rtt: f64, rng: &mut Rng) -> 
     }
 }
 
-/// A half-open probe that found an open port: SYN, SYN-ACK, RST.
+/// Builds a half-open probe of an open port: SYN, SYN-ACK, RST.
 pub(super) fn half_open(id: ConnId, rtt: f64) -> Conn {
     Conn {
         id,
@@ -188,7 +190,8 @@ pub(super) fn half_open(id: ConnId, rtt: f64) -> Conn {
     }
 }
 
-/// UDP payloads: (packets, bytes) of each side. More packets are assumed where the bytes need them.
+/// Builds a UDP flow from each side's packet and payload byte counts. Packet counts are raised if
+/// the bytes do not fit.
 pub(super) fn udp(
     id: ConnId,
     service: Option<&'static str>,
@@ -222,7 +225,7 @@ pub(super) fn udp(
     }
 }
 
-/// ICMP with `echoes` requests of 56 bytes and as many answers as given.
+/// Builds an ICMP flow with `echoes` 56-byte requests and `answers` replies.
 pub(super) fn icmp(id: ConnId, echoes: u64, answers: u64, rtt: f64) -> Conn {
     let header = if id.orig.is_ipv6() { 48 } else { 28 };
     let seen = echoes + answers > 1;
@@ -241,7 +244,7 @@ pub(super) fn icmp(id: ConnId, echoes: u64, answers: u64, rtt: f64) -> Conn {
     }
 }
 
-/// How an ordinary TCP conversation ends.
+/// Samples the final state of an ordinary TCP connection.
 pub(super) fn usual_end(rng: &mut Rng) -> ConnState {
     match rng.below(1000) {
         0..900 => ConnState::SF,
@@ -253,7 +256,7 @@ pub(super) fn usual_end(rng: &mut Rng) -> ConnState {
     }
 }
 
-/// Bytes a second between two machines.
+/// Samples the throughput between two machines, in bytes per second.
 pub(super) fn speed(rng: &mut Rng, inside: bool) -> f64 {
     if inside {
         lognormal(rng, 45e6, 0.5).clamp(2e6, 110e6)
@@ -270,7 +273,7 @@ pub(super) mod tests {
     use threat::entropy::Rng;
     use threat::event::Protocol;
 
-    /// Every law of a connection's record; panics with the record that breaks one.
+    /// Panics if the record violates an invariant.
     pub fn check_laws(c: &Conn) {
         let (up, down) = (c.orig_bytes.unwrap_or(0), c.resp_bytes.unwrap_or(0));
         let has = |letter| c.history.contains(letter);

@@ -1,22 +1,22 @@
-//! Distributions that traffic is drawn from: log-normal, bounded Pareto, geometric, Zipf.
+//! Random distributions: log-normal, bounded Pareto, geometric and Zipf.
 //!
 //! Web objects and sessions are heavy-tailed (Crovella and Bestavros, "Self-similarity in World
-//! Wide Web traffic", 1997); names are popular by rank (Breslau et al., "Web caching and Zipf-like
-//! distributions", 1999). Only drawing is here; who draws what stands with each behaviour.
+//! Wide Web traffic", 1997), and site popularity follows rank (Breslau et al., "Web caching and
+//! Zipf-like distributions", 1999). Each behaviour chooses its own parameters.
 
 use threat::entropy::Rng;
 
-/// Log-normal with the given median; `sigma` is the standard deviation of its logarithm.
+/// Samples a log-normal distribution. `sigma` is the standard deviation of the logarithm.
 pub(super) fn lognormal(rng: &mut Rng, median: f64, sigma: f64) -> f64 {
     median * (sigma * rng.normal()).exp()
 }
 
-/// Pareto from `scale` upwards with tail index `alpha`, cut at `cap`.
+/// Samples a Pareto distribution with minimum `scale` and tail index `alpha`, capped at `cap`.
 pub(super) fn pareto(rng: &mut Rng, scale: f64, alpha: f64, cap: f64) -> f64 {
     (scale * (1.0 - rng.unit()).powf(-1.0 / alpha)).min(cap)
 }
 
-/// At least 1, with the given mean.
+/// Samples a geometric distribution that starts at 1 and has the given mean.
 pub(super) fn geometric(rng: &mut Rng, mean: f64) -> usize {
     if mean <= 1.0 {
         return 1;
@@ -24,18 +24,18 @@ pub(super) fn geometric(rng: &mut Rng, mean: f64) -> usize {
     1 + ((1.0 - rng.unit()).ln() / (1.0 - 1.0 / mean).ln()) as usize
 }
 
-/// A whole number of `low..=high`.
+/// Samples an integer uniformly from `low..=high`.
 pub(super) fn between(rng: &mut Rng, low: u64, high: u64) -> u64 {
     low + rng.below((high.saturating_sub(low) + 1) as usize) as u64
 }
 
-/// One of a non-empty constant list.
+/// Picks an element of a non-empty array.
 pub(super) fn one_of<T: Copy, const N: usize>(rng: &mut Rng, items: &[T; N]) -> T {
     const { assert!(N > 0) }
     items[rng.below(N)]
 }
 
-/// Ranks `0..n` with probability falling as `1 / (rank + 1)^s`.
+/// A distribution over the ranks `0..n`, with probability proportional to `1 / (rank + 1)^s`.
 #[derive(Clone, Debug)]
 pub(super) struct Zipf {
     cumulative: Vec<f64>,

@@ -1,5 +1,6 @@
-//! Ground truth: what each campaign is, who did it, to whom, and what of it was logged.
-//! Records and times are counted as records are yielded, so that the table agrees with the bytes.
+//! Ground truth for each campaign: its kind, actors, targets and logged records.
+//!
+//! Counts and times are updated as records are yielded, so the labels always match the output.
 
 use super::campaign::CampaignKind;
 use super::record::{Body, Record};
@@ -7,25 +8,24 @@ use std::collections::BTreeSet;
 use threat::entity::Entity;
 use threat::{Text, Timestamp};
 
-/// Targets kept of one campaign; a scan of a whole subnet has one per address.
+/// Maximum targets recorded per campaign. A subnet scan has one per address.
 pub const TARGETS: usize = 1_024;
 
 /// The ground truth of one campaign.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Label {
-    /// A name unique in the scenario, such as `beacon-2`: the kind and its place.
+    /// A name that is unique in the scenario: the kind and index, such as `beacon-2`.
     pub id: Text,
-    /// What it does.
     pub kind: CampaignKind,
-    /// Who does it: hosts, and accounts where accounts act.
+    /// The attacking hosts and accounts.
     pub actors: Vec<Entity>,
-    /// Whom it reached or tried: addresses, names; at most [`TARGETS`].
+    /// The addresses and names that were attacked, at most [`MAX_TARGETS`].
     pub targets: BTreeSet<Text>,
     /// Time of the first record.
     pub first: Option<Timestamp>,
     /// Time of the last record.
     pub last: Option<Timestamp>,
-    /// Records so far.
+    /// Number of records so far.
     pub records: u64,
 }
 
@@ -42,7 +42,7 @@ impl Label {
         }
     }
 
-    /// The ATT&CK technique.
+    /// Returns the ATT&CK technique ID.
     pub const fn technique(&self) -> &'static str {
         self.kind.technique()
     }
@@ -52,7 +52,7 @@ impl Label {
         self.last = Some(record.time);
         self.records += 1;
         let target: Text = match &record.body {
-            // Look-ups tell of a tunnel's domain; else the resolver is only asked.
+            // A tunnel's target is its domain. Otherwise the resolver is not a target.
             Body::Dns(d) if matches!(self.kind, CampaignKind::DnsTunnel(_)) => {
                 registered(&d.query).into()
             }
@@ -69,7 +69,8 @@ impl Label {
     }
 }
 
-/// The last two labels of a name, three under a second-level reserved name.
+/// Returns the registered domain: the last two labels, or three under a reserved second-level
+/// domain.
 fn registered(name: &str) -> &str {
     let parts = if name.ends_with(".example") { 2 } else { 3 };
     let at = name.rmatch_indices('.').nth(parts - 1).map_or(0, |(at, _)| at + 1);

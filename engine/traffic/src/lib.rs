@@ -1,10 +1,12 @@
-//! Network and authentication logs of an office that never was, with labelled attacks in them.
+//! Synthetic network, authentication and host logs of a fictional office, with labelled attacks.
 //!
-//! A [`Scenario`] says what to simulate, [`Traffic`] yields its records in event-time order, and
-//! `writers` turn records into the bytes of Zeek, Suricata, syslog and CSV. [`throughput`] makes
-//! connections only, by the million; [`vandal`] damages bytes for tests of bad input. Everything is
-//! a function of the seed. Not here: files, clocks, packets; internet background noise (unlabelled
-//! scans from outside) is left out on purpose, so that everything unlabelled is benign.
+//! A [`Scenario`] describes the simulation, [`Traffic`] yields its records in event-time order, and
+//! [`writers`] format them as Zeek, Suricata, syslog, CSV, Windows and auditd logs. [`throughput`]
+//! generates bare connections in bulk for benchmarks, and [`corruption`] damages logs for parser
+//! tests. All output is a function of the seed.
+//!
+//! The crate opens no files, reads no clocks and produces no packets. It deliberately omits
+//! internet background noise such as unlabelled scans, so that every unlabelled record is benign.
 
 mod attacks;
 mod benign;
@@ -43,17 +45,17 @@ use std::collections::BinaryHeap;
 use std::fmt;
 use threat::Timestamp;
 
-/// Something that acts now and then.
+/// A source of activity that is woken at times of its own choosing.
 trait Behaviour {
-    /// Acts at `now` and says when next; `None` when done. Records may begin a little before `now`
-    /// only where a look-up precedes it; see [`SLACK`].
+    /// Emits the activity at `now` and returns the next wake time, or `None` when finished. Only a
+    /// preceding DNS lookup may be dated before `now`; see [`SLACK`].
     fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp>;
 }
 
-/// Seconds by which a record may precede the waking that made it.
+/// Maximum number of seconds by which a record may precede the wake-up that produced it.
 const SLACK: f64 = 2.0;
 
-/// The records of a scenario, in event-time order.
+/// An iterator over the records of a scenario, in event-time order.
 pub struct Traffic {
     net: Net,
     behaviours: Vec<Box<dyn Behaviour + Send>>,
@@ -64,10 +66,10 @@ pub struct Traffic {
 }
 
 impl Traffic {
-    /// Ready to yield the first record.
+    /// Creates the generator for `scenario`.
     ///
     /// # Errors
-    /// When the scenario is not valid.
+    /// Fails if the scenario is invalid.
     pub fn new(scenario: &Scenario) -> Result<Self, Error> {
         scenario.validate()?;
         let net = Net::new(world::World::new(scenario));
@@ -97,7 +99,8 @@ impl Traffic {
         Ok(traffic)
     }
 
-    /// The campaigns with what was yielded of them so far: complete after the last record.
+    /// Returns the campaign labels. They cover the records yielded so far, and are complete after
+    /// the last one.
     pub fn labels(&self) -> &[Label] {
         &self.labels
     }
@@ -107,7 +110,7 @@ impl Traffic {
         self.behaviours.push(behaviour);
     }
 
-    /// Wakes who is due until the next record's time is settled.
+    /// Wakes due behaviours until none can emit a record before the earliest pending one.
     fn settle(&mut self) {
         while let Some(&Reverse((due, who))) = self.agenda.peek() {
             let settled = self.net.pending.next_time().is_some_and(|t| t.plus_secs(SLACK) <= due);
@@ -115,7 +118,7 @@ impl Traffic {
                 return;
             }
             self.agenda.pop();
-            // Time never stands still, whatever a behaviour says.
+            // Always advance time, even if a behaviour asks to be woken immediately.
             let soonest = Timestamp::from_micros(due.micros() + 1);
             if let Some(next) = self.behaviours[who as usize].wake(due, &mut self.net) {
                 self.agenda.push(Reverse((next.max(soonest), who)));
@@ -132,7 +135,7 @@ impl Iterator for Traffic {
             self.settle();
             let record = self.net.pending.pop()?;
             if record.time >= self.end {
-                // Later ones only get later.
+                // All remaining records are later still.
                 return None;
             }
             if record.time < self.start {

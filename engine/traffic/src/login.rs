@@ -1,5 +1,5 @@
-//! An SSH login as three logs see it: the connection, the SSH session, and the server's own
-//! authentication log. People, jobs and attackers all log in here.
+//! SSH logins as they appear in three logs: the connection, the SSH session and the server's
+//! authentication log. Users, jobs and attackers all use this module.
 
 use super::client::Client;
 use super::conn::Shape;
@@ -11,35 +11,35 @@ use threat::Text;
 use threat::Timestamp;
 use threat::event::ConnState;
 
-/// One login, or a try.
+/// A login attempt.
 #[derive(Clone, Debug)]
 pub(super) struct Login {
     pub user: Text,
-    /// The account's number; without meaning where `invalid`.
+    /// The account's UID. Ignored if `invalid` is set.
     pub uid: u32,
-    /// Logs in by key: its fingerprint. Never a password then.
+    /// The key fingerprint, for public key authentication instead of a password.
     pub key: Option<u128>,
-    /// No such account.
+    /// Whether the account does not exist.
     pub invalid: bool,
-    /// Wrong passwords before the right one, or before giving up.
+    /// Number of wrong passwords before succeeding or giving up.
     pub wrong: u32,
-    /// Gets in after these.
+    /// Whether the login finally succeeds.
     pub succeeds: bool,
-    /// The password has expired and is changed on the way in.
+    /// Whether the password has expired and is changed during the login.
     pub expired: bool,
-    /// Seconds between passwords: a person types, a tool does not.
+    /// Seconds between password attempts, which is longer for a human than for a tool.
     pub pause: f64,
-    /// What happens once inside.
+    /// The session's traffic after authentication.
     pub shape: Shape,
-    /// Client software.
+    /// The client's banner.
     pub software: &'static str,
-    /// Commands as root while inside, at most.
+    /// Maximum number of `sudo` commands in the session.
     pub sudo: usize,
 }
 
-/// The usual client of a Linux machine.
+/// The default client banner on Linux.
 pub(super) const OPENSSH: &str = "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u5";
-/// The usual client of a Windows machine.
+/// The default client banner on Windows.
 pub(super) const PUTTY: &str = "SSH-2.0-PuTTY_Release_0.81";
 const SERVER: &str = "SSH-2.0-OpenSSH_9.2p1 Debian-2+deb12u3";
 
@@ -55,7 +55,7 @@ const COMMANDS: [&str; 8] = [
 ];
 
 impl Login {
-    /// By key at the first try, with that session.
+    /// Creates a public key login that succeeds on the first attempt.
     pub(super) fn keyed(user: &Text, uid: u32, key: u128, shape: Shape) -> Self {
         Self {
             user: user.clone(),
@@ -72,7 +72,7 @@ impl Login {
         }
     }
 
-    /// A terminal session of that many minutes: keystrokes out, screens back.
+    /// Returns the traffic of an interactive session: keystrokes up, screen output down.
     pub(super) fn terminal(rng: &mut threat::entropy::Rng, minutes: f64) -> Shape {
         let turns = (minutes * lognormal(rng, 18.0, 0.5)).clamp(4.0, 20_000.0) as u64;
         Shape {
@@ -83,7 +83,7 @@ impl Login {
         }
     }
 
-    /// Lets `client` try; the end of the connection.
+    /// Emits the login from `client`. Returns the end time of the connection.
     pub(super) fn run(
         &self,
         net: &mut Net,
@@ -144,7 +144,7 @@ impl Login {
             if i == 0 {
                 log(t, AuthEvent::PamFailure { from: client.addr, invalid });
             }
-            // PAM answers a wrong password slowly.
+            // PAM delays its response to a wrong password.
             t = t.plus_secs(1.6);
             log(t, AuthEvent::Failed { from, invalid });
         }
@@ -175,7 +175,7 @@ impl Login {
     }
 }
 
-/// Client software of a machine that may be outside.
+/// Returns the SSH banner of a client, which may be external.
 pub(super) fn software(client: &Client) -> &'static str {
     if client.linux || !is_local(client.addr) { OPENSSH } else { PUTTY }
 }

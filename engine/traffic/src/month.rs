@@ -1,4 +1,4 @@
-//! The connections of a month in which an organisation changes, and is attacked twice.
+//! A month of connections in which an organization changes and is attacked twice.
 
 use super::{Body, Error, Record, Scenario, Traffic};
 use std::net::IpAddr;
@@ -8,17 +8,17 @@ use threat::entropy::Rng;
 /// Monday, 2 March 2026.
 pub const START: Timestamp = Timestamp::from_micros(1_772_409_600_000_000);
 
-/// Its days.
+/// Length of the month, in days.
 pub const DAYS: u32 = 30;
 
 const DAY: f64 = 86_400.0;
 
-/// The day, from 1, on which each thing begins.
+/// The 1-based days on which each change or attack starts.
 const OFFICE: u32 = 8;
 const APPLICATION: u32 = 15;
 const ATTACKS: [(u32, &str); 2] = [(11, "scan"), (25, "exfiltration")];
 
-/// What happens on a day, in words.
+/// Describes the change or attack that starts on `day`, if any.
 pub fn news(day: u32) -> Option<String> {
     match day {
         OFFICE => Some("a second office opens, behind a slow link".into()),
@@ -27,15 +27,15 @@ pub fn news(day: u32) -> Option<String> {
     }
 }
 
-/// When a day begins.
+/// Returns the start of a 1-based day.
 pub fn morning(day: u32) -> Timestamp {
     START.plus_secs(f64::from(day - 1) * DAY)
 }
 
-/// All connections in the order of time. Those of attacks have their campaign.
+/// Returns all connections in time order. Attack records are labelled with their campaign.
 ///
 /// # Errors
-/// None that a seed could cause.
+/// Does not fail for any seed.
 pub fn connections(seed: u64) -> Result<impl Iterator<Item = Record>, Error> {
     let attack = |(day, kind): &(u32, &str)| format!("{kind}:start={}h", day * 24 - 14).parse();
     let office = |seed, from: u32, campaigns| {
@@ -55,14 +55,15 @@ pub fn connections(seed: u64) -> Result<impl Iterator<Item = Record>, Error> {
     Ok(both.map(move |record| with_application(record, &mut rng)))
 }
 
-/// The last two numbers of an address inside that is no server's.
+/// Returns the last two octets of an internal address outside the server subnet.
 fn desk(address: IpAddr) -> Option<[u8; 2]> {
     let IpAddr::V4(address) = address else { return None };
     let [10, _, network @ 1..=255, host] = address.octets() else { return None };
     Some([network, host])
 }
 
-/// The second office has desks of its own, and the servers of the first.
+/// Moves a record to the second office, which has its own workstations and uses the first office's
+/// servers.
 fn far_away(mut record: Record) -> Option<Record> {
     let Body::Conn(conn) = &mut record.body else { return None };
     let [network, host] = desk(conn.id.orig)?;
@@ -71,7 +72,7 @@ fn far_away(mut record: Record) -> Option<Record> {
     Some(record)
 }
 
-/// Some of what desks did on the web goes to a new server, to which they upload.
+/// Turns some workstation web traffic into uploads to the new application server.
 fn with_application(mut record: Record, rng: &mut Rng) -> Record {
     if let Body::Conn(conn) = &mut record.body
         && record.time >= morning(APPLICATION)

@@ -1,5 +1,5 @@
-//! Names: domains under reserved names (RFC 2606), content-network labels that look random and are
-//! not bad, people, machines. All made up.
+//! Generates fictional names: domains under reserved names (RFC 2606), random-looking but benign
+//! CDN host names, users and machines.
 
 use super::draw::{between, one_of};
 use threat::Text;
@@ -29,10 +29,10 @@ const SURNAMES: &[u8] = b"abcdefghijklmnoprstvwz";
 const HEX: &[u8; 16] = b"0123456789abcdef";
 const BASE32: &[u8; 32] = b"abcdefghijklmnopqrstuvwxyz234567";
 
-/// The organisation's own domain.
+/// The organization's own domain.
 pub(super) const CORP: &str = "corp.example";
 
-/// The login of the `i`-th person; unique below a million.
+/// Returns the login name of the `i`-th user. Names are unique for `i` below a million.
 pub(super) fn user(i: usize) -> Text {
     let (name, round) = (PEOPLE[i % PEOPLE.len()], i / PEOPLE.len());
     let letter = char::from(SURNAMES[(i * 7 + round) % SURNAMES.len()]);
@@ -42,7 +42,7 @@ pub(super) fn user(i: usize) -> Text {
     }
 }
 
-/// A registered domain of rank `i`.
+/// Generates a registered domain of rank `i`.
 pub(super) fn domain(rng: &mut Rng, i: usize) -> String {
     let (a, b) = (one_of(rng, &FIRST), one_of(rng, &SECOND));
     let end = ENDS[[0, 0, 1, 2, 3][rng.below(5)]];
@@ -53,7 +53,7 @@ pub(super) fn domain(rng: &mut Rng, i: usize) -> String {
     }
 }
 
-/// A content network's host name: long, random-looking and harmless.
+/// Generates a long, random-looking CDN host name.
 pub(super) fn cdn(rng: &mut Rng) -> String {
     let network =
         one_of(rng, &["edgecache.example", "fastedge.example.net", "static-content.example.com"]);
@@ -64,22 +64,22 @@ pub(super) fn cdn(rng: &mut Rng) -> String {
     }
 }
 
-/// `n` characters of an alphabet.
+/// Generates `n` random characters from `alphabet`.
 pub(super) fn letters(rng: &mut Rng, alphabet: &[u8], n: usize) -> String {
     (0..n).map(|_| char::from(alphabet[rng.below(alphabet.len())])).collect()
 }
 
-/// `n` hexadecimal digits.
+/// Generates `n` hexadecimal digits.
 pub(super) fn hex(rng: &mut Rng, n: usize) -> String {
     letters(rng, HEX, n)
 }
 
-/// `n` base-32 digits.
+/// Generates `n` Base32 digits.
 pub(super) fn base32(rng: &mut Rng, n: usize) -> String {
     letters(rng, BASE32, n)
 }
 
-/// The name with one letter lost, doubled or swapped.
+/// Returns `name` with one letter dropped, doubled or transposed.
 pub(super) fn typo(rng: &mut Rng, name: &str) -> String {
     let mut chars: Vec<char> = name.chars().collect();
     let word = name.find('.').unwrap_or(name.len()).max(2);
@@ -92,7 +92,7 @@ pub(super) fn typo(rng: &mut Rng, name: &str) -> String {
     chars.into_iter().collect()
 }
 
-/// A path with a query, as pages have them.
+/// Generates a typical URL path, sometimes with a query.
 pub(super) fn path(rng: &mut Rng) -> String {
     match rng.below(5) {
         0 => "/".into(),
@@ -103,7 +103,7 @@ pub(super) fn path(rng: &mut Rng) -> String {
     }
 }
 
-/// A browser as it names itself.
+/// Picks a browser user agent.
 pub(super) fn browser(rng: &mut Rng, linux: bool) -> &'static str {
     const WINDOWS: [&str; 3] = [
         "Mozilla/5.0 (Windows NT 10.0; Win64; x64) AppleWebKit/537.36 (KHTML, like Gecko) \

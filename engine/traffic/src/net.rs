@@ -1,5 +1,5 @@
-//! The network that everybody shares: what the sensor would log, waiting for its time, and the
-//! organisation's resolver. It knows no behaviour.
+//! The state shared by all behaviours: the queue of records that the sensor will log, and the
+//! internal resolver's cache.
 
 use super::record::{Auth, AuthEvent, Body, CampaignId, Record};
 use super::world::World;
@@ -7,8 +7,8 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use threat::{Text, Timestamp};
 
-/// Records that wait for their time. Bounded by what behaviours emit in one waking: a page or a
-/// session each, a few hundred records at most.
+/// Records waiting to be yielded in time order. The size is bounded by the output of one wake-up
+/// per behaviour: a page or session each, a few hundred records at most.
 #[derive(Debug, Default)]
 pub(super) struct Pending {
     order: BinaryHeap<Reverse<(Timestamp, u64, u32)>>,
@@ -45,12 +45,12 @@ impl Pending {
     }
 }
 
-/// What all behaviours share.
+/// The simulated network, shared by all behaviours.
 #[derive(Debug)]
 pub(super) struct Net {
     pub world: World,
     pub pending: Pending,
-    /// Until when the organisation's resolver keeps each site's address.
+    /// Expiry time of each site's address in the internal resolver's cache.
     pub resolved: Vec<Timestamp>,
 }
 
@@ -64,7 +64,7 @@ impl Net {
         self.pending.push(Record { time, campaign, body });
     }
 
-    /// A line of a machine's authentication log.
+    /// Emits a line of a machine's authentication log.
     pub(super) fn auth(
         &mut self,
         time: Timestamp,

@@ -1,5 +1,5 @@
-//! What the generator yields: one typed record per log line, in event-time order, with the campaign
-//! that it belongs to. Formatting is in `writers`; nothing here knows a format.
+//! The generator's output: one typed record per log entry, tagged with its campaign. Records are
+//! independent of any format; `writers` formats them.
 
 use std::fmt;
 use std::net::IpAddr;
@@ -7,23 +7,22 @@ use threat::entropy::Rng;
 use threat::event::{ConnState, Protocol};
 use threat::{Text, Timestamp};
 
-/// One record.
+/// A generated log record.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Record {
-    /// When it began, by the sensor's clock.
+    /// The start time, on the sensor's clock.
     pub time: Timestamp,
-    /// The campaign that made it; `None` is benign. It indexes
+    /// The campaign that caused the record, or `None` if it is benign. It indexes
     /// [`Traffic::labels`](super::Traffic::labels).
     pub campaign: Option<CampaignId>,
-    /// The typed part.
     pub body: Body,
 }
 
-/// A campaign by its place in the scenario.
+/// The index of a campaign in its scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct CampaignId(pub u16);
 
-/// The typed part of a record.
+/// The content of a record.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Body {
     /// A connection (`conn.log`).
@@ -45,7 +44,7 @@ pub enum Body {
 }
 
 impl Body {
-    /// The connection that a network record belongs to.
+    /// Returns the connection that a network record belongs to.
     pub fn conn_id(&self) -> Option<&ConnId> {
         match self {
             Self::Conn(c) => Some(&c.id),
@@ -58,17 +57,15 @@ impl Body {
     }
 }
 
-/// A connection's id: the same in every log that tells of it.
+/// A connection's unique ID, shared by all logs that refer to it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Uid {
-    /// The greater part.
     pub high: u64,
-    /// The lesser part.
     pub low: u32,
 }
 
 impl Uid {
-    /// The next id of a stream.
+    /// Generates a random ID.
     pub fn draw(rng: &mut Rng) -> Self {
         Self { high: rng.next_u64(), low: rng.next_u64() as u32 }
     }
@@ -82,29 +79,27 @@ impl fmt::Display for Uid {
     }
 }
 
-/// Who talks to whom.
+/// The endpoints and ID of a connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ConnId {
-    /// The connection's id.
     pub uid: Uid,
-    /// Who started it.
+    /// The originator's address.
     pub orig: IpAddr,
-    /// Its port; of ICMP the type.
+    /// The originator's port, or the ICMP type.
     pub orig_port: u16,
-    /// Whom it reached.
+    /// The responder's address.
     pub resp: IpAddr,
-    /// Its port; of ICMP the code.
+    /// The responder's port, or the ICMP code.
     pub resp_port: u16,
-    /// Transport.
     pub protocol: Protocol,
 }
 
-/// A connection as Zeek's `conn.log` tells it. `super::conn` makes them and keeps their laws.
+/// A connection as in Zeek's `conn.log`. `super::conn` builds these and keeps their fields
+/// consistent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Conn {
-    /// Addresses and ports.
     pub id: ConnId,
-    /// Application protocol, if one was found.
+    /// The detected application protocol, if any.
     pub service: Option<&'static str>,
     /// Seconds from first to last packet; `None` for a single packet.
     pub duration: Option<f64>,
@@ -112,40 +107,39 @@ pub struct Conn {
     pub orig_bytes: Option<u64>,
     /// Payload bytes of the responder; `None` for a lone SYN.
     pub resp_bytes: Option<u64>,
-    /// How it went.
+    /// Zeek's `conn_state`.
     pub state: ConnState,
-    /// What was seen, letter by letter; empty for ICMP.
+    /// Zeek's `history` string. Empty for ICMP.
     pub history: Text,
-    /// Packets of the originator.
+    /// Packets sent by the originator.
     pub orig_packets: u64,
-    /// Its bytes with IP headers.
+    /// Bytes sent by the originator, including IP headers.
     pub orig_ip_bytes: u64,
-    /// Packets of the responder.
+    /// Packets sent by the responder.
     pub resp_packets: u64,
-    /// Its bytes with IP headers.
+    /// Bytes sent by the responder, including IP headers.
     pub resp_ip_bytes: u64,
 }
 
 /// A DNS transaction.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Dns {
-    /// Its connection.
     pub id: ConnId,
-    /// The transaction's number.
+    /// The transaction ID.
     pub trans_id: u16,
-    /// The name asked for.
+    /// The queried name.
     pub query: Text,
     /// Record type.
     pub qtype: QType,
-    /// Answer code; `None` when nobody answered.
+    /// The response code, or `None` if there was no response.
     pub rcode: Option<RCode>,
-    /// Seconds to the answer.
+    /// Response time, in seconds.
     pub rtt: Option<f64>,
-    /// The answer is from the zone's own server.
+    /// Whether the response is authoritative.
     pub authoritative: bool,
     /// Answers as text.
     pub answers: Vec<Text>,
-    /// Seconds that they may be kept.
+    /// TTL of the answers, in seconds.
     pub ttl: f64,
 }
 
@@ -156,9 +150,9 @@ pub enum QType {
     A,
     /// Alias.
     Cname,
-    /// Anything at all.
+    /// Arbitrary data.
     Null,
-    /// Name of an address.
+    /// Reverse lookup.
     Ptr,
     /// Mail server.
     Mx,
@@ -173,7 +167,6 @@ pub enum QType {
 }
 
 impl QType {
-    /// Its number.
     pub const fn number(self) -> u16 {
         match self {
             Self::A => 1,
@@ -188,7 +181,6 @@ impl QType {
         }
     }
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::A => "A",
@@ -204,19 +196,15 @@ impl QType {
     }
 }
 
-/// DNS answer codes.
+/// DNS response codes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum RCode {
-    /// Fine.
     NoError,
-    /// The server failed.
     ServFail,
-    /// No such name.
     NxDomain,
 }
 
 impl RCode {
-    /// Its number.
     pub const fn number(self) -> u8 {
         match self {
             Self::NoError => 0,
@@ -225,7 +213,6 @@ impl RCode {
         }
     }
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::NoError => "NOERROR",
@@ -235,14 +222,13 @@ impl RCode {
     }
 }
 
-/// An HTTP request with its answer.
+/// An HTTP request and its response.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Http {
-    /// Its connection.
     pub id: ConnId,
-    /// 1 for the connection's first request.
+    /// Position in the connection, starting at 1.
     pub depth: u32,
-    /// `GET`, `POST`.
+    /// The request method, such as `GET`.
     pub method: &'static str,
     /// The `Host` header.
     pub host: Text,
@@ -252,126 +238,113 @@ pub struct Http {
     pub referrer: Option<String>,
     /// The `User-Agent` header.
     pub user_agent: &'static str,
-    /// Body bytes sent.
+    /// Request body size, in bytes.
     pub request_bytes: u64,
-    /// Body bytes answered.
+    /// Response body size, in bytes.
     pub response_bytes: u64,
-    /// Status.
     pub status: u16,
-    /// Media type of the answer.
+    /// Media type of the response.
     pub mime: Option<&'static str>,
 }
 
 /// A TLS session.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ssl {
-    /// Its connection.
     pub id: ConnId,
     /// `TLSv12` or `TLSv13`.
     pub version: &'static str,
-    /// Cipher suite.
     pub cipher: &'static str,
-    /// Curve.
     pub curve: &'static str,
     /// Server name indication; `None` when the client sent none.
     pub server_name: Option<Text>,
-    /// Resumed from an earlier session.
+    /// Whether an earlier session was resumed.
     pub resumed: bool,
-    /// Handshake completed.
+    /// Whether the handshake completed.
     pub established: bool,
-    /// ALPN.
+    /// The protocol negotiated by ALPN.
     pub next_protocol: Option<&'static str>,
-    /// How the chain validated; `None` where it is encrypted or not sent.
+    /// The chain's validation status, or `None` if the chain was encrypted or not sent.
     pub validation: Option<&'static str>,
-    /// JA3 of the client.
+    /// The client's JA3 hash.
     pub ja3: u128,
-    /// JA3S of the server.
+    /// The server's JA3S hash.
     pub ja3s: u128,
 }
 
 /// An SSH session.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Ssh {
-    /// Its connection.
     pub id: ConnId,
-    /// Authenticated; `None` when the sensor could not tell.
+    /// Whether authentication succeeded, or `None` if the sensor could not determine that.
     pub success: Option<bool>,
-    /// Attempts seen.
+    /// Number of authentication attempts.
     pub attempts: u32,
-    /// Client software.
+    /// The client's banner.
     pub client: &'static str,
-    /// Server software.
+    /// The server's banner.
     pub server: &'static str,
-    /// The server's key.
+    /// The server's host key fingerprint.
     pub host_key: u128,
 }
 
 /// A line of an authentication log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Auth {
-    /// The machine that wrote it.
+    /// The logging machine.
     pub host: Text,
-    /// The process that wrote it.
+    /// The logging process.
     pub pid: u32,
-    /// The account.
     pub user: Text,
-    /// What happened.
     pub event: AuthEvent,
 }
 
-/// What an authentication line tells.
+/// The event in an authentication log line.
 #[derive(Clone, Debug, PartialEq)]
 pub enum AuthEvent {
-    /// sshd refused a password.
+    /// sshd rejected a password.
     Failed {
-        /// Client.
         from: (IpAddr, u16),
-        /// The account does not exist.
+        /// Whether the account does not exist.
         invalid: bool,
     },
-    /// PAM's line about a refused password.
+    /// PAM rejected a password.
     PamFailure {
-        /// Client.
         from: IpAddr,
-        /// The account does not exist.
+        /// Whether the account does not exist.
         invalid: bool,
     },
-    /// sshd met an unknown account.
+    /// sshd received an unknown user name.
     InvalidUser {
-        /// Client.
         from: (IpAddr, u16),
     },
-    /// sshd let someone in.
+    /// sshd accepted a login.
     Accepted {
-        /// Client.
         from: (IpAddr, u16),
-        /// By key instead of password: the key's fingerprint.
+        /// The key fingerprint, for public key authentication.
         key: Option<u128>,
     },
     /// The password has expired.
     Expired,
-    /// A client left before it was let in.
+    /// The client disconnected before authenticating.
     Closed {
-        /// Client.
         from: (IpAddr, u16),
-        /// The account does not exist.
+        /// Whether the account does not exist.
         invalid: bool,
     },
-    /// A session began.
+    /// A session was opened.
     Opened {
         /// `sshd`, `sudo` or `cron`.
         program: &'static str,
-        /// The account's number.
+        /// The account's UID.
         uid: u32,
     },
-    /// A session ended.
+    /// A session was closed.
     Ended {
         /// `sshd`, `sudo` or `cron`.
         program: &'static str,
     },
-    /// A command as root.
+    /// A command was run with `sudo`.
     Sudo {
-        /// The command.
         command: &'static str,
     },
 }
@@ -379,23 +352,23 @@ pub enum AuthEvent {
 /// A record of a Windows event log.
 #[derive(Clone, Debug, PartialEq)]
 pub struct WindowsEvent {
-    /// The machine that wrote it, with its domain.
+    /// The logging machine's FQDN.
     pub computer: Text,
-    /// The log.
+    /// The event log, such as `Security`.
     pub channel: &'static str,
-    /// Who wrote it there.
+    /// The event provider.
     pub provider: &'static str,
-    /// Which kind of event of the provider.
+    /// The provider's event ID.
     pub id: u16,
-    /// Its data by name, as text.
+    /// The event data, as name-value pairs.
     pub data: Vec<(&'static str, String)>,
 }
 
-/// An event of the Linux audit daemon: one or more lines with one number.
+/// A Linux audit event: one or more records that share a serial number.
 #[derive(Clone, Debug, PartialEq)]
 pub struct AuditEvent {
-    /// The machine that wrote it.
+    /// The logging machine.
     pub host: Text,
-    /// Types with their fields.
+    /// The type and fields of each record.
     pub lines: Vec<(&'static str, String)>,
 }

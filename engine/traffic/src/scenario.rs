@@ -1,103 +1,97 @@
-//! What to simulate: seed, span, size of the organisation, rate, campaigns. Parsed from words as a
-//! command line has them, and validated before anything runs.
+//! Scenario configuration: seed, time span, organization size, rate and campaigns. It is parsed
+//! from command-line style settings and validated before generation.
 
 use super::calendar::Civil;
 use super::campaign::Campaign;
 use threat::Timestamp;
 
-/// Fewer machines than the roles that every office has (servers, printer, admin box, desks).
+/// Minimum number of machines, enough for the roles that every office has (servers, printer, admin
+/// host and workstations).
 pub const HOSTS_MIN: usize = 20;
-/// More machines than the internal /16 has room for beside its servers.
+/// Maximum number of machines that fit into the internal /16 next to the servers.
 pub const HOSTS_MAX: usize = 20_000;
-/// Four people share one desk at most.
+/// Maximum number of users: four per machine at the maximum size.
 pub const USERS_MAX: usize = 80_000;
-/// A quarter of a year: enough for any seasonal baseline, and microseconds stay exact in a double.
+/// Maximum duration in seconds. A quarter of a year suffices for any seasonal baseline, and keeps
+/// microseconds exact in an `f64`.
 pub const DURATION_MAX: f64 = 92.0 * 86_400.0;
-/// Flows per second beyond which an office of [`HOSTS_MAX`] would be implausible.
+/// Maximum flows per second. More would be implausible even for [`MAX_HOSTS`] machines.
 pub const RATE_MAX: f64 = 100_000.0;
-/// Campaigns in one scenario; their ids are 16 bits and a table of labels should stay readable.
+/// Maximum campaigns per scenario. IDs are 16 bits, and the label table should stay readable.
 pub const CAMPAIGNS_MAX: usize = 256;
 
-/// Why a scenario cannot be run.
+/// An invalid scenario.
 #[derive(Clone, Debug, PartialEq, thiserror::Error)]
 pub enum Error {
-    /// A setting that does not exist.
+    /// An unknown setting.
     #[error(
         "unknown setting `{0}`; known are seed, start, duration, hours, hosts, users, rate, \
          campaign, scanner"
     )]
     Setting(String),
-    /// A value that is not one.
+    /// A value that cannot be parsed.
     #[error("`{value}` is no {what}")]
     Value {
-        /// What was expected.
         what: &'static str,
-        /// What was given.
         value: String,
     },
-    /// A number out of its range.
+    /// A number that is out of range.
     #[error("{what} must be from {min} to {max}, not {value}")]
     Range {
-        /// Which number.
         what: &'static str,
-        /// Least.
         min: f64,
-        /// Greatest.
         max: f64,
-        /// What was given.
         value: f64,
     },
-    /// A kind of campaign that does not exist.
+    /// An unknown campaign kind.
     #[error("unknown campaign `{0}`; known are {known}", known = super::campaign::known())]
     Campaign(String),
-    /// An option that this kind of campaign does not have.
+    /// An option that the campaign kind does not support.
     #[error("campaign {kind} has no option `{option}`; it has {known}")]
     Option {
-        /// The kind.
         kind: &'static str,
-        /// What was given.
         option: String,
-        /// What it has.
+        /// The supported options.
         known: &'static str,
     },
-    /// A campaign that would begin after the end.
+    /// A campaign that would start after the scenario ends.
     #[error("campaign {kind} starts {start} s in, but the scenario lasts {duration} s")]
     Late {
-        /// The kind.
         kind: &'static str,
-        /// Its start.
+        /// The campaign's start, in seconds.
         start: f64,
-        /// The scenario's length.
+        /// The scenario's duration, in seconds.
         duration: f64,
     },
 }
 
-/// What to simulate. Everything that comes out is a function of this value.
+/// The configuration of a simulation. The output is a pure function of this value.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Scenario {
-    /// Seed of everything drawn.
+    /// The seed for all random choices.
     pub seed: u64,
-    /// Event time of the first moment; UTC is the office's clock.
+    /// Event time at which the scenario starts. The office runs on UTC.
     pub start: Timestamp,
-    /// Seconds.
+    /// Duration, in seconds.
     pub duration: f64,
-    /// Machines inside: servers, printers and other things, an admin box, desks.
+    /// Number of internal machines: servers, devices, an admin host and workstations.
     pub hosts: usize,
-    /// People.
+    /// Number of users.
     pub users: usize,
-    /// Mean benign flows per second in a working hour. Machines have a floor of their own (about
-    /// 0.015 per machine) that is not scaled down; people are scaled to the rest.
+    /// Mean benign flows per second during working hours. Machines contribute a fixed minimum of
+    /// about 0.015 each, and user activity is scaled to make up the rest.
     pub rate: f64,
-    /// Attacks.
+    /// The attacks to include.
     pub campaigns: Vec<Campaign>,
-    /// The organisation scans itself for holes, nightly: benign, and looks like an attack.
+    /// Whether the organization runs a nightly vulnerability scan, which is benign but looks like
+    /// an attack.
     pub scanner: bool,
-    /// Hosts write about themselves, too: event logs of Windows, audit logs of Linux.
+    /// Whether to also generate Windows event logs and Linux audit logs.
     pub host_logs: bool,
 }
 
 impl Default for Scenario {
-    /// An hour of a Monday morning, 60 machines, 40 people, about 20,000 records.
+    /// Returns one hour of a Monday morning with 60 machines and 40 users, about 20,000 records.
     fn default() -> Self {
         Self {
             seed: 1,
@@ -115,7 +109,7 @@ impl Default for Scenario {
 }
 
 impl Scenario {
-    /// From `key=value` pairs over the defaults; validated.
+    /// Applies `key=value` pairs to the defaults and validates the result.
     pub fn parse<'a>(pairs: impl IntoIterator<Item = (&'a str, &'a str)>) -> Result<Self, Error> {
         let mut scenario = Self::default();
         for (key, value) in pairs {
@@ -125,8 +119,8 @@ impl Scenario {
         Ok(scenario)
     }
 
-    /// Changes one setting: `seed`, `start` (`2026-03-02T09:00:00Z`), `duration` (`90m`), `hours`,
-    /// `hosts`, `users`, `rate`, `campaign` (adds one), `scanner` (`true`).
+    /// Applies one setting: `seed`, `start` (`2026-03-02T09:00:00Z`), `duration` (`90m`), `hours`,
+    /// `hosts`, `users`, `rate`, `campaign` (adds one) or `scanner` (`true`).
     pub fn set(&mut self, key: &str, value: &str) -> Result<(), Error> {
         match key {
             "seed" => self.seed = number(value, "whole number")?,
@@ -147,7 +141,7 @@ impl Scenario {
         Ok(())
     }
 
-    /// Checks every number against its range and every campaign against the scenario.
+    /// Checks that every number is in range and that every campaign fits the scenario.
     pub fn validate(&self) -> Result<(), Error> {
         range("duration", self.duration, 1.0, DURATION_MAX)?;
         range("hosts", self.hosts as f64, HOSTS_MIN as f64, HOSTS_MAX as f64)?;
@@ -164,7 +158,7 @@ impl Scenario {
         Ok(())
     }
 
-    /// The first moment after the end.
+    /// Returns the exclusive end time.
     pub fn end(&self) -> Timestamp {
         self.start.plus_secs(self.duration)
     }
@@ -174,7 +168,7 @@ pub(super) fn number<T: std::str::FromStr>(text: &str, what: &'static str) -> Re
     text.trim().parse().map_err(|_| Error::Value { what, value: text.into() })
 }
 
-/// Seconds of `90`, `90s`, `15m`, `2h` or `1d`.
+/// Parses a duration such as `90`, `90s`, `15m`, `2h` or `1d` into seconds.
 pub(super) fn seconds(text: &str) -> Result<f64, Error> {
     let (digits, unit) = match text.char_indices().last() {
         Some((at, 's')) => (&text[..at], 1.0),

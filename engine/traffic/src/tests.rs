@@ -1,4 +1,4 @@
-//! The generator as a whole: determinism, order, labels, laws, and that it is no toy.
+//! End-to-end tests of the generator: determinism, ordering, labels, invariants and realism.
 
 use super::calendar::hour_of_day;
 use super::conn::tests::check_laws;
@@ -46,7 +46,7 @@ fn conns(records: &[Record]) -> impl Iterator<Item = (&Record, &Conn)> {
     })
 }
 
-/// All formats' bytes, one after the other.
+/// Returns the name and bytes of every output file in every format.
 fn bytes(scenario: &Scenario) -> Vec<(String, Vec<u8>)> {
     let mut traffic = Traffic::new(scenario).unwrap();
     let mut streams: Vec<(String, Box<dyn Writer>, Vec<u8>)> = Format::ALL
@@ -92,7 +92,7 @@ fn every_line_of_every_format_is_well_formed() {
             assert_eq!(wrong, None, "{name}");
             assert!(text.lines().last().unwrap().starts_with("#close\t"));
         } else if name == "flows.csv" {
-            // Commas inside of quotes are no separators.
+            // Commas inside quotes are not separators.
             let columns = |l: &str| {
                 l.split('"').step_by(2).map(|part| part.matches(',').count()).sum::<usize>()
             };
@@ -135,7 +135,8 @@ fn labels_agree_with_the_records() {
         assert_eq!(label.first, own.first().map(|r| r.time));
         assert_eq!(label.last, own.last().map(|r| r.time));
         assert!(!label.actors.is_empty() && !label.targets.is_empty(), "{}", label.id);
-        // Who is said to have done it did it; the resolver only hands questions on.
+        // Every connection originates from a labelled actor, except for queries that the resolver
+        // forwards.
         for record in own {
             let handed_on = |id: &&ConnId| id.resp_port == 53 && !is_local(id.resp);
             if let Some(id) = record.body.conn_id().filter(|id| !handed_on(id)) {
@@ -163,7 +164,7 @@ fn campaigns_do_what_their_names_say() {
     let failed = of(0).iter().filter(|(_, c)| c.state.failed()).count();
     assert!(failed * 10 > of(0).len() * 9);
     assert_eq!(labels[4].actors.len(), 24);
-    // The right guess is the last, and there is but one.
+    // Only the campaign that is meant to succeed logs in, and only once.
     let accepted = |place: u16| {
         let own = records.iter().filter(move |r| r.campaign == Some(CampaignId(place)));
         own.filter(|r| {
@@ -233,7 +234,7 @@ fn people_have_days_and_machines_have_beats() {
     }
     let (night, noon) = (hours[2] + hours[3], hours[10] + hours[11]);
     assert!(noon > 2 * night && night > 0, "{hours:?}");
-    // A directory server's peers see NTP at one interval, within its jitter.
+    // Each machine polls NTP at a fixed interval, within its jitter.
     let mut polls: BTreeMap<_, Vec<Timestamp>> = BTreeMap::new();
     for (r, c) in conns(&records).filter(|(_, c)| c.service == Some("ntp")) {
         polls.entry(c.id.orig).or_default().push(r.time);
@@ -271,7 +272,7 @@ fn sizes_have_heavy_tails_and_states_are_mixed() {
 fn the_rate_is_what_was_asked_for() {
     let wanted = [(1.8, 60, 40), (3.6, 60, 40), (20.0, 60, 40), (60.0, 1_000, 700)];
     let got = wanted.map(|(rate, hosts, users)| {
-        // Away from the morning's rush and from lunch.
+        // Avoid the morning peak and the lunch break.
         let start = Scenario::default().start.plus_secs(3_600.0);
         let s = Scenario { rate, hosts, users, start, seed: 21, ..Scenario::default() };
         conns(&run(&s).0).count() as f64 / s.duration

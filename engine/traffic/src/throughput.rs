@@ -1,7 +1,8 @@
-//! Connections by the million for benches: the shapes of real traffic without its story.
+//! A fast generator of realistic but unrelated connections, for benchmarks.
 //!
-//! Some entities are hot and make most events; every other one is visited in turn, so that as many
-//! distinct entities are seen as the events allow. No campaigns, no other logs.
+//! A few hot entities produce most events. The others are visited round-robin, so that the output
+//! covers as many distinct entities as the event count allows. There are no campaigns and no other
+//! logs.
 
 use super::conn::{self, Shape};
 use super::draw::lognormal;
@@ -11,13 +12,14 @@ use threat::Timestamp;
 use threat::entropy::{Rng, mix64};
 use threat::event::{ConnState, Protocol};
 
-/// Share of events that hot entities make, as long as every cold one is still seen once.
+/// Fraction of events from hot entities, provided that every cold entity still appears once.
 const HOT_SHARE: f64 = 0.8;
 /// Events per second of event time.
 const EVENTS_PER_SECOND: f64 = 10_000.0;
 
-/// `events` connections of `entities` distinct source hosts (at most 2^24, in 10.0.0.0/8), of which
-/// `hot` make most of them. In event-time order from 2026-03-02T09:00:00Z.
+/// Generates `events` connections from `entities` distinct source hosts, of which `hot` produce
+/// most. There are at most 2^24 hosts, in 10.0.0.0/8. Records are in event-time order, starting at
+/// 2026-03-02T09:00:00Z.
 pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput {
     let entities = entities.clamp(1, 1 << 24);
     let hot = hot.min(entities);
@@ -41,7 +43,7 @@ pub fn throughput(seed: u64, events: u64, entities: u32, hot: u32) -> Throughput
     }
 }
 
-/// See [`throughput`].
+/// The iterator returned by [`throughput`].
 #[derive(Clone, Debug)]
 pub struct Throughput {
     rng: Rng,
@@ -50,7 +52,7 @@ pub struct Throughput {
     hot: u32,
     cold: u32,
     cold_share: f64,
-    /// Cold events due.
+    /// Accumulated fraction of a cold event.
     owed: f64,
     cold_next: u32,
     mask: u32,
@@ -68,7 +70,8 @@ impl Throughput {
         self.rng.below(self.hot.max(1) as usize) as u32
     }
 
-    /// Multiplication by an odd number permutes 24 bits: neighbours in number are none in address.
+    /// Maps an entity to an address. Multiplying by an odd number permutes the 24 bits, which
+    /// scatters consecutive entities.
     fn address(&self, entity: u32) -> IpAddr {
         let mixed = entity.wrapping_mul(0x9e_3779 | 1).wrapping_add(self.mask) & 0xff_ffff;
         IpAddr::from((0x0a00_0000 | mixed).to_be_bytes())
@@ -84,7 +87,7 @@ impl Iterator for Throughput {
         let orig = self.address(entity);
         let rng = &mut self.rng;
         self.micros += rng.range(0.0, 2e6 / EVENTS_PER_SECOND);
-        // A host's few peers: popular ones for everybody, some of its own.
+        // Each host has few peers: some globally popular ones and its own.
         let peer =
             if rng.chance(0.7) { rng.below(64) as u64 } else { u64::from(entity % 65_536) << 3 };
         let peer = mix64(peer);

@@ -1,44 +1,43 @@
-//! Damage to good logs, for tests of bad input. Seeded, format-blind where it can be, and counted
-//! by kind, so that a reader's own counts can be held against what was done.
+//! Corrupts valid logs for tests of malformed input. The damage is seeded, format-agnostic where
+//! possible, and counted by kind so that a parser's own counts can be checked against it.
 
 use std::collections::BTreeMap;
 use threat::entropy::Rng;
 
-/// A giant line is this long: over the limit of a record, so that a reader must refuse it.
+/// Length of an oversized line. It exceeds the record size limit, so a parser must reject it.
 pub const GIANT: usize = threat::limits::RECORD_BYTES + 4_096;
 
-/// Lines by which a line that goes back in time is late.
+/// Number of lines by which an out-of-order line is delayed.
 const LATE: usize = 5;
 
 /// A kind of damage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Damage {
-    /// The line becomes bytes that are no format at all.
+    /// The line is replaced with random binary data.
     Garbage,
-    /// The line ends in its middle.
+    /// The line is cut short.
     Truncated,
-    /// A column too few (or a comma too few in JSON).
+    /// One separator is removed.
     ColumnMissing,
-    /// A column too many (or a stray value in JSON).
+    /// An extra column, or a stray JSON value, is inserted.
     ColumnExtra,
-    /// A byte that is no UTF-8.
+    /// Invalid UTF-8 is inserted.
     InvalidUtf8,
     /// A number becomes `nan` or `inf`.
     NotANumber,
     /// A number becomes negative.
     Negative,
-    /// The line comes later than it should: time goes backwards. The record itself is good.
+    /// The line is delayed, so that time goes backwards. The record itself stays valid.
     Backwards,
-    /// The line becomes [`GIANT`] bytes long.
+    /// The line is padded to [`OVERSIZED_LEN`] bytes.
     Giant,
-    /// The line becomes a good line of another format.
+    /// The line is replaced with a valid line in another format.
     OtherFormat,
-    /// An empty line is added; no record is lost.
+    /// An empty line is inserted. No record is lost.
     Blank,
 }
 
 impl Damage {
-    /// All kinds.
     pub const ALL: [Self; 11] = [
         Self::Garbage,
         Self::Truncated,
@@ -54,19 +53,18 @@ impl Damage {
     ];
 }
 
-/// Damaged bytes with what was done to them.
+/// A corrupted log and a summary of the damage.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Damaged {
-    /// The log.
     pub bytes: Vec<u8>,
-    /// Records (for [`Damage::Blank`]: lines added) by kind.
+    /// Number of affected records by kind. For [`Damage::Blank`], the number of inserted lines.
     pub counts: BTreeMap<Damage, u64>,
-    /// Records (lines that are no header) that the good log had.
+    /// Number of records in the original log, excluding headers.
     pub records: u64,
 }
 
 impl Damaged {
-    /// Records that are still as they were, wherever they now stand.
+    /// Returns the number of unmodified records, including those that were moved.
     pub fn intact(&self) -> u64 {
         let harmless = |d: &Damage| matches!(d, Damage::Blank | Damage::Backwards);
         let lost: u64 = self.counts.iter().filter(|(d, _)| !harmless(d)).map(|(_, n)| n).sum();
@@ -74,14 +72,14 @@ impl Damaged {
     }
 }
 
-/// Damages each record of `log` with probability `rate` by one of `kinds`. Lines that begin with
-/// `#`, and the first line of CSV, are left alone.
+/// Corrupts each record of `log` with probability `rate`, using one of `kinds`. Lines that start
+/// with `#` and CSV headers are left unchanged.
 pub fn damage(seed: u64, log: &[u8], rate: f64, kinds: &[Damage]) -> Damaged {
     let mut rng = Rng::fork(seed, "vandal");
     let mut bytes = Vec::with_capacity(log.len() + log.len() / 8);
     let mut counts = BTreeMap::new();
     let mut records = 0;
-    // Lines held back, with how many lines they still wait.
+    // Delayed lines, with the number of lines that each still waits for.
     let mut held: Vec<(usize, Vec<u8>)> = Vec::new();
     for (i, line) in log.split(|&b| b == b'\n').enumerate() {
         if line.is_empty() {
@@ -128,7 +126,7 @@ fn break_line(rng: &mut Rng, line: &[u8], kind: Damage) -> Vec<u8> {
     match kind {
         Damage::Garbage => {
             let n = 20 + rng.below(120);
-            // No line ends, no comment mark: it stays one record.
+            // These bytes include no newline or comment marker, so the line stays one record.
             (0..n).map(|_| 0x80 | rng.below(128) as u8).collect()
         }
         Damage::Truncated => line[..middle.min(line.len() / 2).max(1)].to_vec(),
@@ -163,7 +161,7 @@ fn break_line(rng: &mut Rng, line: &[u8], kind: Damage) -> Vec<u8> {
     }
 }
 
-/// What keeps this line's values apart.
+/// Guesses the line's field separator.
 fn separator(line: &[u8]) -> u8 {
     match line {
         [b'{', ..] => b',',
@@ -178,7 +176,7 @@ fn random_position(rng: &mut Rng, line: &[u8], separator: u8) -> Option<usize> {
     rng.pick(&found).copied()
 }
 
-/// Replaces one value that is a plain number; a line without one keeps its text after the word.
+/// Replaces a random numeric field with `word`. If there is none, prepends `word`.
 fn replace_number(rng: &mut Rng, line: &[u8], word: &[u8]) -> Vec<u8> {
     let outside = |b: u8| !(b.is_ascii_digit() || b == b'.');
     let mut numbers: Vec<(usize, usize)> = Vec::new();

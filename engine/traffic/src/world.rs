@@ -1,9 +1,8 @@
-//! The organisation and the internet that it sees: machines with roles, people with desks and
-//! hours, sites with names, addresses and popularity. Made once from the seed; behaviours only read
-//! it.
+//! The simulated organization and internet: machines, users and external sites. The model is built
+//! once from the seed, and behaviours only read it.
 //!
-//! Inside is 10.20.0.0/16. Outside are the documentation blocks (RFC 5737) and the benchmarking
-//! block 198.18.0.0/15 (RFC 2544), so that no address belongs to anybody.
+//! The internal network is 10.20.0.0/16. External addresses come from the documentation blocks
+//! (RFC 5737) and the benchmarking block 198.18.0.0/15 (RFC 2544), so none belongs to a real host.
 
 use super::calendar::Rhythm;
 use super::draw::{Zipf, between};
@@ -13,15 +12,15 @@ use std::net::{IpAddr, Ipv4Addr};
 use threat::Text;
 use threat::entropy::{Rng, mix64};
 
-/// Sites by rank: more are never distinguished, since their popularity is under one in 10,000.
+/// Number of ranked sites. Lower ranks would each get less than one in 10,000 visits.
 const SITES: usize = 900;
-/// Content-network and third-party hosts that pages pull in.
+/// Number of CDN and third-party hosts that pages embed.
 const PARTS: usize = 300;
 
-/// What a machine is for.
+/// The role of a machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Role {
-    /// Directory, DNS and time.
+    /// Domain controller, DNS and NTP.
     Directory,
     Files,
     Mail,
@@ -30,17 +29,17 @@ pub(super) enum Role {
     Backup,
     Monitor,
     Build,
-    /// SSH from outside ends here.
+    /// The bastion host for external SSH.
     Jump,
-    /// More application servers.
+    /// Application server.
     App,
-    /// A web proxy, through which part of the people browse.
+    /// The web proxy that some users browse through.
     Proxy,
-    /// Hides the guests' network behind its one address.
+    /// The NAT gateway of the guest network.
     Gateway,
-    /// Keeps all machines up to date.
+    /// The update server.
     Deploy,
-    /// Looks for weaknesses of all machines each night, where the organisation has such a thing.
+    /// The optional vulnerability scanner.
     Scanner,
     Printer,
     Camera,
@@ -48,7 +47,7 @@ pub(super) enum Role {
     Desk,
 }
 
-/// A machine.
+/// An internal machine.
 #[derive(Clone, Debug)]
 pub(super) struct Machine {
     pub addr: IpAddr,
@@ -58,7 +57,7 @@ pub(super) struct Machine {
 }
 
 impl Machine {
-    /// Ports that answer.
+    /// Returns the ports on which this machine listens.
     pub(super) const fn open_ports(&self) -> &'static [u16] {
         match self.role {
             Role::Directory => &[53, 88, 135, 139, 389, 445, 464, 636, 3268, 3389],
@@ -86,52 +85,53 @@ impl Machine {
     }
 }
 
-/// A person.
+/// A user.
 #[derive(Clone, Debug)]
 pub(super) struct Person {
     pub name: Text,
-    /// The account's number on Linux servers.
+    /// The UID on Linux servers.
     pub uid: u32,
-    /// Their machine.
+    /// Index of the user's workstation.
     pub desk: usize,
     pub rhythm: Rhythm,
-    /// Uses SSH and the build server.
+    /// Whether the user uses SSH and the build server.
     pub developer: bool,
-    /// Administers servers from the admin box.
+    /// Whether the user administers servers from the admin host.
     pub admin: bool,
-    /// Fingerprint of their SSH key.
+    /// Fingerprint of the user's SSH key.
     pub key: u128,
-    /// Moves the popularity ranks, so that tastes differ.
+    /// An offset into the popularity ranking, which gives users different favourite sites.
     pub taste: usize,
 }
 
-/// A host name outside.
+/// An external host name.
 #[derive(Clone, Debug)]
 pub(super) struct Site {
     pub name: Text,
     pub addrs: Vec<IpAddr>,
-    /// The name that it is an alias of, if any.
+    /// The CNAME target, if any.
     pub alias: Option<Text>,
-    /// Seconds that an answer may be kept.
+    /// DNS TTL, in seconds.
     pub ttl: f64,
     pub https: bool,
     pub quic: bool,
     pub tls13: bool,
-    /// Other sites (by place) that its pages pull in.
+    /// Indices of the sites that this site's pages embed.
     pub parts: Vec<usize>,
-    /// Median bytes of an answer.
+    /// Median response size, in bytes.
     pub bytes: f64,
 }
 
-/// The whole.
+/// The organization and the external sites that it uses.
 #[derive(Clone, Debug)]
 pub(super) struct World {
     pub machines: Vec<Machine>,
     pub people: Vec<Person>,
-    /// By popularity; the last [`PARTS`] are pulled in by pages, never visited.
+    /// Ordered by popularity. The last [`EMBEDDED_SITES`] are only embedded in pages, never visited
+    /// directly.
     pub sites: Vec<Site>,
     pub popularity: Zipf,
-    /// Resolvers outside that the organisation's own one asks.
+    /// The upstream servers of the internal resolver.
     pub upstream: [IpAddr; 2],
 }
 
@@ -149,19 +149,19 @@ impl World {
         self.machines.iter().filter(move |m| m.role == role)
     }
 
-    /// The first machine of a role that every organisation has.
+    /// Returns the first machine with `role`, which must be one that every organization has.
     pub(super) fn the(&self, role: Role) -> &Machine {
         self.of_role(role).next().unwrap_or(&self.machines[0])
     }
 
-    /// One of them, or the first machine of all if there is none.
+    /// Picks a random machine that matches `filter`, or the first machine if none does.
     pub(super) fn any(&self, rng: &mut Rng, keep: impl Fn(&Machine) -> bool) -> &Machine {
         let n = self.machines.iter().filter(|m| keep(m)).count();
         let at = rng.below(n);
         self.machines.iter().filter(|m| keep(m)).nth(at).unwrap_or(&self.machines[0])
     }
 
-    /// The resolver of a machine: one of the directory servers.
+    /// Returns the address of the internal resolver, a domain controller.
     pub(super) fn resolver(&self) -> IpAddr {
         self.the(Role::Directory).addr
     }
@@ -170,7 +170,7 @@ impl World {
         self.machines.iter().find(|m| m.addr == addr)
     }
 
-    /// An outside address that no site has.
+    /// Picks an external address that belongs to no site.
     pub(super) fn fresh(&self, rng: &mut Rng) -> IpAddr {
         loop {
             let addr = outside(rng);
@@ -181,7 +181,7 @@ impl World {
     }
 }
 
-/// Inside of the organisation, as the sensor's `Site::local_nets` says.
+/// Returns whether an address is internal, as in Zeek's `Site::local_nets`.
 pub(super) fn is_local(addr: IpAddr) -> bool {
     match addr {
         IpAddr::V4(a) => a.octets()[0] == 10,
@@ -189,7 +189,7 @@ pub(super) fn is_local(addr: IpAddr) -> bool {
     }
 }
 
-/// An address of the outside world.
+/// Picks a random external address.
 pub(super) fn outside(rng: &mut Rng) -> IpAddr {
     let host = between(rng, 1, 254) as u8;
     let octets = match rng.below(6) {
@@ -201,7 +201,7 @@ pub(super) fn outside(rng: &mut Rng) -> IpAddr {
     Ipv4Addr::from(octets).into()
 }
 
-/// Median seconds to an address and back: stable per address.
+/// Returns the median round-trip time to an address, in seconds. It is stable per address.
 pub(super) fn distance(addr: IpAddr) -> f64 {
     let h = threat::Host::Ip(addr).hash64();
     if is_local(addr) {
@@ -212,7 +212,7 @@ pub(super) fn distance(addr: IpAddr) -> f64 {
     }
 }
 
-/// Address of a client-side machine: consecutive, ten to a rack of 250.
+/// Returns the address of the `i`-th client machine, with 240 machines per /24 from `subnet` on.
 fn client_addr(subnet: u8, i: usize) -> IpAddr {
     Ipv4Addr::new(10, 20, subnet + (i / 240) as u8, (i % 240) as u8 + 11).into()
 }
@@ -276,7 +276,7 @@ fn people(scenario: &Scenario, machines: &[Machine]) -> Vec<Person> {
             desk: desks[i % desks.len()],
             rhythm: Rhythm::draw(&mut rng),
             developer: rng.chance(0.25),
-            // One in fifteen keeps the servers running, at least the first.
+            // One in fifteen users is an administrator, starting with the first.
             admin: i % 15 == 0,
             key: (u128::from(rng.next_u64()) << 64) | u128::from(rng.next_u64()),
             taste: rng.below(SITES),

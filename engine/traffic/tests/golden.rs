@@ -1,5 +1,6 @@
-//! Every writer's bytes for one record of each kind, against files that were read by eye.
-//! `UPDATE_GOLDEN=1` rewrites them; look at the difference before committing it.
+//! Compares every writer's output for one record of each kind with golden files.
+//!
+//! `UPDATE_GOLDEN=1` rewrites the files. Review the diff before committing it.
 
 #![allow(missing_docs, clippy::unwrap_used, reason = "a test binary")]
 

@@ -1,4 +1,4 @@
-//! The breaker's laws.
+//! Tests of the circuit breaker's transitions and invariants.
 
 use super::*;
 use proptest::prelude::*;

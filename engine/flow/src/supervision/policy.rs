@@ -1,49 +1,46 @@
-//! What is declared about a supervisor and its children: strategy, intensity, pauses, rules.
+//! Supervision policies: strategy, restart intensity, backoff and per-child restart rules.
 
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 use threat::entropy::Rng;
 
-/// Which children are restarted when one exits.
+/// The set of children to restart when one exits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Strategy {
     /// Only the child that exited.
     OneForOne,
-    /// The child that exited and those declared after it, which rest on it.
+    /// The child that exited and its dependents, which are the children declared after it.
     RestForOne,
-    /// All of them.
+    /// All children.
     OneForAll,
 }
 
-/// How many restarts are too many: more than `restarts` within `window` escalate.
+/// The restart rate limit. More than `restarts` restarts within `window` cause an escalation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Intensity {
-    /// Restarts that are still borne.
     pub restarts: u32,
-    /// Within this time.
     pub window: Duration,
 }
 
-/// The pause before a restart: `first`, then `factor` times longer for each exit in a row.
+/// Exponential restart backoff: `first`, multiplied by `factor` for each consecutive exit.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Backoff {
-    /// Before the first restart.
+    /// The delay before the first restart.
     pub first: Duration,
-    /// Growth per exit in a row; at least 1.
+    /// The growth per consecutive exit, at least 1.
     pub factor: f64,
-    /// Never longer than this.
+    /// The upper bound on the delay.
     pub max: Duration,
-    /// Share of the pause, 0 to 1, that is drawn at random and taken off it, so that children
-    /// which died of one cause do not come back in one moment.
+    /// The largest fraction of the delay, from 0 to 1, that is subtracted at random, so that
+    /// children that failed together do not restart together.
     pub jitter: f64,
-    /// A child that ran this long before it exited counts as having been healthy: its next pause
-    /// is `first` again.
+    /// The uptime after which a child counts as healthy, which resets its delay to `first`.
     pub healthy: Duration,
 }
 
 impl Backoff {
-    /// The pause before the restart that follows the `exits`-th exit in a row (1 is the first).
+    /// Returns the restart delay after `exits` consecutive exits, counting from 1.
     pub fn pause(&self, exits: u32, rng: &mut Rng) -> Duration {
         let growth = self.factor.max(1.0).powi(exits.saturating_sub(1).min(1_000) as i32);
         let full = (self.first.as_secs_f64() * growth).min(self.max.as_secs_f64());
@@ -51,20 +48,17 @@ impl Backoff {
     }
 }
 
-/// All that is declared about a supervisor, save its children.
+/// The restart policy of a supervisor.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Policy {
-    /// Which children.
     pub strategy: Strategy,
-    /// How often.
     pub intensity: Intensity,
-    /// How soon.
     pub backoff: Backoff,
 }
 
 impl Policy {
-    /// The house's usual policy under a strategy: five restarts in ten seconds, pauses from 20 ms
-    /// to 2 s, healthy after 5 s. The first pause is under the 100 ms that recovery may take.
+    /// Returns the default policy for `strategy`: five restarts in ten seconds, a backoff from 20
+    /// ms to 2 s, and healthy after 5 s. The first delay is within the 100 ms recovery target.
     pub const fn new(strategy: Strategy) -> Self {
         Self {
             strategy,
@@ -80,15 +74,15 @@ impl Policy {
     }
 }
 
-/// Which exits of a child are to be mended.
+/// The rule that determines which exits cause a child to restart.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Restart {
-    /// All.
+    /// Always restart.
     #[default]
     Permanent,
-    /// Those that are not [`Exit::Normal`].
+    /// Restart unless the exit was `ExitReason::Normal`.
     Transient,
-    /// None: it runs once.
+    /// Never restart.
     Temporary,
 }

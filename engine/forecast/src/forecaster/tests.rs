@@ -1,7 +1,7 @@
 use super::*;
 use crate::series::Grid;
 
-/// A stable noise by hour.
+/// Returns deterministic noise for `hour`.
 fn noise(hour: i64) -> f64 {
     (threat::entropy::mix64(hour as u64) % 1_000) as f64 / 1_000.0 - 0.5
 }
@@ -11,13 +11,13 @@ fn load(hour: i64) -> f64 {
     (100.0 + 60.0 * day + 30.0 * noise(hour)).max(0.0).round()
 }
 
-/// Hours of a function before `end`.
+/// Builds an hourly series by sampling `value_at` before `end`.
 fn series(end: i64, of: impl Fn(i64) -> f64) -> Series {
     let grid = Grid::HOURLY;
     Series::new(grid, grid.time_of(0), (0..end).map(of).collect()).unwrap()
 }
 
-/// Goes through hours one by one; what happened, by hour.
+/// Steps a forecaster through `hours` and returns it with the events of each hour.
 fn replayed(
     hours: std::ops::Range<i64>,
     of: impl Fn(i64) -> f64 + Copy,
@@ -47,10 +47,10 @@ fn a_week_of_hours_is_fitted_daily_and_covered_as_promised() {
     assert_eq!(judged.iter().map(|j| j.day).collect::<Vec<_>>(), [1, 2, 3]);
     for day in &judged {
         let first = &day.online.coverage()[0];
-        // What is said two days ahead is judged a day later for the first time.
+        // Each additional lead day is first evaluated one day later.
         assert_eq!(first.seen, 24 * (8 - day.day as u64));
         let share = first.share().unwrap();
-        // Three standard deviations of as many independent values.
+        // Three standard deviations for this many independent values.
         let room = 3.0 * (0.8 * 0.2 / first.seen as f64).sqrt();
         assert!((share - 0.8).abs() < room, "day {}: {share}", day.day);
         assert_eq!(day.online.fallen_back(), None);
@@ -69,13 +69,13 @@ fn a_shift_of_level_is_noticed_between_two_fits_and_said() {
     let used = forecaster.model().and_then(Model::shift);
     let (at, shift) = shift.or(used.map(|s| (0, s))).expect("a shift");
     assert!(shift.after > 2.0 * shift.before, "{at}: {shift:?}");
-    // Levels are compared by days, of which the first after it is a mixture.
+    // Levels are compared per day, and the first day after the shift mixes both levels.
     assert!((shift.at.hour() - moved).abs() <= 48, "{shift:?}");
 }
 
 #[test]
 fn a_floor_takes_over_where_it_does_better_and_gives_way_again() {
-    // Models believe in the day; then every hour only repeats what the series said last.
+    // The models learn a daily pattern, and then the series becomes constant within each day.
     let broken = START + 24;
     let walk = |h: i64| {
         if h < broken { load(h) } else { 100.0 + ((h - broken) / 24 * 40) as f64 }
@@ -95,7 +95,7 @@ fn a_restart_says_nothing_twice_and_judges_no_value_twice() {
                 forecaster = serde_json::from_str(&kept).unwrap();
             }
             forecaster.step(&series(end, load), &mut Vec::new()).unwrap();
-            // The same hours again, and fewer.
+            // Repeat the same series, and also pass a shorter one.
             forecaster.step(&series(end, load), &mut Vec::new()).unwrap();
             forecaster.step(&series(end - 1, load), &mut Vec::new()).unwrap();
             forecaster.step(&series(end, load), &mut Vec::new()).unwrap();

@@ -43,7 +43,8 @@ fn a_burst_is_weighted_down() {
     let level = design(1, &rows);
     let least_squares = level.solve(&[FREE], &[]).unwrap()[0];
     assert!((least_squares - 101.0 / 9.0).abs() < 1e-9);
-    // Residuals of eight rows are 10.2 to 12.2 with a median of 101/9, that of the burst is 88.8.
+    // Eight rows have residuals of 10.2 to 12.2 with a median of 101/9. The burst's residual is
+    // 88.8.
     let bound = 2.5 * 1.4826 * 101.0 / 9.0;
     let weight = bound / (100.0 - 101.0 / 9.0);
     near(&level.solve_robustly(&[FREE], 1).unwrap(), &[(1.0 + 100.0 * weight) / (8.0 + weight)]);

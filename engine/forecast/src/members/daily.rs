@@ -1,6 +1,5 @@
-//! Autoregression of the differences from the same hour of the day before, which follows a level
-//! and a daily shape that move (Box and Jenkins: "Time series analysis", 1970, chapter 9, has
-//! seasonal differences).
+//! Autoregression on day-over-day differences, which tracks a changing level and daily profile. For
+//! seasonal differencing, see Box and Jenkins, "Time series analysis", 1970, chapter 9.
 
 use super::lags;
 use crate::linear::{Design, Prior};
@@ -9,13 +8,13 @@ use crate::series::Seasons;
 use crate::stats::deviation;
 use serde::{Deserialize, Serialize};
 
-/// Shrinkage of the coefficients to 0: as much as 30 more differences that are 0 would give.
+/// Ridge penalty, equivalent to 30 additional differences of 0.
 const RIDGE: f64 = 30.0;
 
-/// Recent lags.
+/// Number of consecutive recent lags.
 const NEAR: usize = 12;
 
-/// Rounds of weighting large residuals down.
+/// Rounds of robust reweighting.
 const ROUNDS: usize = 2;
 
 /// The fitted autoregression.

@@ -1,6 +1,6 @@
-//! The median shape of the week around a moving average, and an autoregression of what is left
-//! (classical decomposition with medians: Cleveland et al.: "STL: a seasonal-trend decomposition
-//! procedure based on loess", 1990, is its smooth relative).
+//! Classical decomposition with medians: a weekly profile around a moving average, plus an
+//! autoregression on the remainder. For the smooth counterpart, see Cleveland et al., "STL: a
+//! seasonal-trend decomposition procedure based on loess", 1990.
 
 use super::lags;
 use crate::linear::{Design, Prior};
@@ -9,24 +9,24 @@ use crate::series::Seasons;
 use crate::stats::{mean, median};
 use serde::{Deserialize, Serialize};
 
-/// Shrinkage of the coefficients, for inputs of variance 1.
+/// Ridge penalty for inputs with unit variance.
 const RIDGE: f64 = 3.0;
 
-/// Forecasts of what is left stay within this multiple of its largest value in the past.
+/// Forecasts of the remainder are clamped to this multiple of its largest past magnitude.
 const MOST: f64 = 1.2;
 
 /// The fitted shape and autoregression.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Decomposed {
-    /// By step of the long season.
+    /// Indexed by position in the long season.
     shape: Vec<f64>,
     lags: Vec<usize>,
     coefficients: Vec<f64>,
     most: f64,
 }
 
-/// The centred moving average over `season` steps, half a weight at both ends where it is even; and
-/// the place of its first value.
+/// Returns the index of the first average and the centred moving average over `season` steps. For
+/// an even `season`, both ends get half weight.
 pub(crate) fn moving_average(z: &[f64], season: usize) -> (usize, Vec<f64>) {
     let half = season / 2;
     let even = season.is_multiple_of(2);
@@ -34,7 +34,7 @@ pub(crate) fn moving_average(z: &[f64], season: usize) -> (usize, Vec<f64>) {
     if z.len() < width {
         return (half, Vec::new());
     }
-    // Sums are taken anew every so often, so that roundings do not add up.
+    // Each window is summed from scratch, so rounding errors do not accumulate.
     let averages = z.windows(width).map(|w| {
         let all: f64 = w.iter().sum();
         let ends = if even { (w[0] + w[width - 1]) / 2.0 } else { 0.0 };
@@ -44,7 +44,8 @@ pub(crate) fn moving_average(z: &[f64], season: usize) -> (usize, Vec<f64>) {
 }
 
 impl Decomposed {
-    /// The median of each step of the long season around the moving average, centred on 0.
+    /// Returns the median deviation from the moving average at each position of the long season,
+    /// centred on 0.
     fn shape(past: &Past<'_>) -> Vec<f64> {
         let long = past.seasons.long;
         let (first, averages) = moving_average(past.z, long);
@@ -58,7 +59,7 @@ impl Decomposed {
         shape
     }
 
-    /// What is left of the values from `from` on, and the level that was taken from them.
+    /// Returns the remainder from index `from` on, and the level that was subtracted.
     fn rest(shape: &[f64], past: &Past<'_>, from: usize) -> (Vec<f64>, f64) {
         let level = median(past.last(past.seasons.long).iter().copied());
         let of = |at: usize| past.z[at] - shape[past.long(at)] - level;

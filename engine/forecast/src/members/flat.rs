@@ -1,12 +1,12 @@
-//! A floor: the median of the last week, for every hour. Where arrivals are mostly noise it is
-//! hard to beat.
+//! Baseline that predicts the last week's median for every step. It is hard to beat when arrivals
+//! are mostly noise.
 
 use crate::member::{Member, Past};
 use crate::series::Seasons;
 use crate::stats::median;
 use serde::{Deserialize, Serialize};
 
-/// Nothing is fitted.
+/// The flat baseline. It has no parameters.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Flat;
 

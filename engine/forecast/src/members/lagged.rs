@@ -1,9 +1,9 @@
-//! Regression on the values of an hour, a day and a week ago and their neighbours, on the hour of
-//! the day and on the course of the week; applied to its own forecasts.
+//! Recursive regression on lags around one hour, one day and one week, on the hour of the day, and
+//! on weekly Fourier terms.
 //!
-//! The coefficients are shrunk towards a mix of yesterday, last week and the hour before, which is
-//! a double seasonal autoregression (Taylor: "Short-term electricity demand forecasting using
-//! double seasonal exponential smoothing", JORS 2003, has it as the ARMA rival).
+//! The coefficients are shrunk towards a double seasonal autoregression on the previous hour, day
+//! and week. This is the ARMA benchmark in Taylor, "Short-term electricity demand forecasting using
+//! double seasonal exponential smoothing", JORS 2003.
 
 use super::{lags, range};
 use crate::linear::{Design, Prior};
@@ -13,16 +13,16 @@ use crate::stats::{deviation, median};
 use serde::{Deserialize, Serialize};
 use std::f64::consts::TAU;
 
-/// Shrinkage of the coefficients: weak, since the prior is only the best guess for most series.
+/// Ridge penalty. It is weak because the prior is only a best guess for typical series.
 const RIDGE: f64 = 0.03;
 
-/// Shrinkage of the intercept: all but none.
+/// Ridge penalty of the intercept, which is negligible.
 const RIDGE_INTERCEPT: f64 = 1e-3;
 
-/// Indicators of the time of day, at most: hours, also on finer grids.
+/// Maximum number of time-of-day indicators. Finer grids also use one per hour.
 const HOURS: usize = 24;
 
-/// Waves of the long season.
+/// Number of Fourier harmonics of the long season.
 const WAVES: usize = 2;
 
 /// The fitted regression.
@@ -32,7 +32,7 @@ pub(crate) struct Lagged {
     spread: f64,
     lags: Vec<usize>,
     hours: usize,
-    /// Of the lags, the waves, the intercept and the hours, in this order.
+    /// Ordered as lags, harmonics, intercept, hours.
     coefficients: Vec<f64>,
     low: f64,
     high: f64,
@@ -52,11 +52,11 @@ impl Lagged {
     }
 }
 
-/// The prior mean of a lag.
+/// Returns the prior mean of a lag's coefficient.
 fn prior(lag: usize, seasons: Seasons, all: &[usize]) -> f64 {
     let Seasons { short, long } = seasons;
     if !all.contains(&long) {
-        // Too short for the long season: the day before stands in for it.
+        // The series is too short for the long season, so use the previous day instead.
         return match lag {
             1 => 0.6,
             l if l == short => 0.7,

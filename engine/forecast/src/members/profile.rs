@@ -1,33 +1,35 @@
-//! For counts: a flat level, plus as much of the hour's profile as stands out of the noise.
+//! Method for counts: a flat level plus the part of the daily profile that stands out from the
+//! noise.
 //!
-//! Counts of attacks are mostly noise around a level; a shape of the day that is estimated from a
-//! month of them does harm at its full size. It is shrunk by the share of its variance that is
-//! estimation error, after James and Stein ("Estimation with quadratic loss", 1961).
+//! Attack counts are mostly noise around a level, so an unshrunk daily profile estimated from one
+//! month hurts accuracy. The profile is shrunk by the fraction of its variance that is estimation
+//! error, following James and Stein, "Estimation with quadratic loss", 1961.
 
 use crate::member::{Member, Past};
 use crate::series::Seasons;
 use crate::stats::{MAD_TO_SD, absolute_deviation, mean, median, weighted_quantiles};
 use serde::{Deserialize, Serialize};
 
-/// Long seasons looked at.
+/// Number of long seasons used.
 const WEEKS: usize = 4;
 
-/// Short seasons in which a level's weight halves.
+/// Half-life of an observation's weight in the level, in short seasons.
 const HALF_LIFE: f64 = 2.0;
 
-/// The level is the mean of these quantiles: near a median, but less of a lottery between counts.
+/// The level is the mean of these quantiles, which is close to the median but more stable for
+/// integer counts.
 const QUANTILES: [f64; 5] = [0.4, 0.45, 0.5, 0.55, 0.6];
 
-/// A median's standard error is this times a mean's.
+/// Ratio of the standard error of a median to that of a mean.
 const MEDIAN_ERROR: f64 = 1.25;
 
-/// The share of the estimation error's variance that is taken off.
+/// Fraction of the estimation error variance that is removed.
 const SHRINKAGE: f64 = 0.5;
 
 /// The shrunk profile.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Profile {
-    /// By step of the short season.
+    /// Indexed by position in the short season.
     shape: Vec<f64>,
 }
 

@@ -1,10 +1,10 @@
-//! A floor: what was at the same hour of the day before, once more.
+//! Seasonal naive baseline: repeats the value from the same hour of the previous day.
 
 use crate::member::{Member, Past};
 use crate::series::Seasons;
 use serde::{Deserialize, Serialize};
 
-/// Nothing is fitted.
+/// The seasonal naive baseline. It has no parameters.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Seasonal;
 

@@ -1,31 +1,31 @@
 //! Exponential smoothing with two seasons and an autocorrelated error.
 //!
-//! Taylor: "Short-term electricity demand forecasting using double seasonal exponential
-//! smoothing", JORS 2003; "Triple seasonal methods for short-term electricity demand forecasting",
-//! EJOR 2010. Instead of the one best set of parameters the mean of several good ones forecasts,
-//! which errs less (Hyndman and Athanasopoulos: "Forecasting: principles and practice", 13.4).
+//! See Taylor, "Short-term electricity demand forecasting using double seasonal exponential
+//! smoothing", JORS 2003, and "Triple seasonal methods for short-term electricity demand
+//! forecasting", EJOR 2010. The forecast averages several good parameter sets, which is more
+//! accurate than using the best one (Hyndman and Athanasopoulos, "Forecasting: principles and
+//! practice", 13.4).
 
 use crate::member::{Member, Past};
 use crate::series::Seasons;
 use crate::stats::mean;
 use serde::{Deserialize, Serialize};
 
-/// Tried gains of the level.
+/// Candidate gains for the level.
 const LEVEL: [f64; 4] = [0.002, 0.01, 0.04, 0.1];
-/// Tried gains of the short season.
+/// Candidate gains for the short season.
 const SHORT: [f64; 4] = [0.01, 0.05, 0.15, 0.3];
-/// Tried gains of the long season.
+/// Candidate gains for the long season.
 const LONG: [f64; 4] = [0.03, 0.1, 0.25, 0.45];
-/// Tried autocorrelations of the error.
+/// Candidate error autocorrelations.
 const CARRY: [f64; 3] = [0.5, 0.8, 0.95];
 
-/// Sets of gains.
+/// Number of gain combinations.
 const SETS: usize = LEVEL.len() * SHORT.len() * LONG.len();
 
-/// Sets that forecast together.
+/// Number of parameter sets that are averaged.
 const BEST: usize = 8;
 
-/// A set of parameters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 struct Set {
     level: f64,
@@ -34,24 +34,24 @@ struct Set {
     carry: f64,
 }
 
-/// The chosen sets.
+/// The selected parameter sets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Smoothed {
     sets: [Set; BEST],
 }
 
-/// States of `N` sets side by side, so that one pass over the values moves all of them.
+/// The states of `N` parameter sets, laid out so that one pass over the values updates them all.
 struct States<const N: usize> {
     level: [f64; N],
-    /// By step of the short season.
+    /// Indexed by position in the short season.
     short: Vec<[f64; N]>,
-    /// By step of the long season.
+    /// Indexed by position in the long season.
     long: Vec<[f64; N]>,
     error: [f64; N],
 }
 
 impl<const N: usize> States<N> {
-    /// From the first two long seasons, or what there is of them.
+    /// Initializes the states from up to the first two long seasons.
     fn start(past: &Past<'_>) -> Self {
         let Seasons { short, long } = past.seasons;
         let first = &past.z[..past.z.len().min(2 * long)];
@@ -75,7 +75,7 @@ impl<const N: usize> States<N> {
         }
     }
 
-    /// Takes the next value in; gives the errors before it and at it.
+    /// Updates the states with the next value and returns the errors of the previous step.
     fn step(&mut self, z: f64, short: usize, long: usize, gains: &[[f64; N]; 3]) -> [f64; N] {
         let (daily, weekly) = (&mut self.short[short], &mut self.long[long]);
         let before = self.error;
@@ -94,7 +94,7 @@ fn average((sum, count): (f64, u32)) -> f64 {
     sum / f64::from(count.max(1))
 }
 
-/// Gains of the tried sets.
+/// Returns the gains of all candidate sets.
 fn grid() -> [[f64; SETS]; 3] {
     let mut gains = [[0.0; SETS]; 3];
     for i in 0..SETS {
@@ -140,7 +140,7 @@ impl Member for Smoothed {
             };
             tried.extend((0..SETS).map(|i| (losses[i], set(i))));
         }
-        // Stable: of equal ones the earlier in the grid, so that the choice repeats.
+        // The sort is stable, so ties resolve deterministically in grid order.
         tried.sort_by(|a, b| a.0.total_cmp(&b.0));
         let mut sets = [Set::default(); BEST];
         sets.iter_mut().zip(&tried).for_each(|(set, (_, best))| *set = *best);

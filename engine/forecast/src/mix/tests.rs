@@ -29,8 +29,8 @@ fn a_mix_is_the_weighted_mean_of_the_steps_that_all_have() {
 
 #[test]
 fn an_origin_and_its_neighbours_do_not_weigh_their_own_forecast() {
-    // Origin 0 is weighed by origin 2 alone and the other way round; origin 1 has only neighbours,
-    // so that all count.
+    // Origins 0 and 2 get their weights from each other. Origin 1 has only neighbours, so it uses
+    // all origins.
     let plan = Plan { fitted: 10, horizon: 1, origins: vec![30, 20, 10] };
     let (a, b) = (record(&[0.0, 1.0, 2.0], &[1.0; 3]), record(&[2.0, 1.0, 0.0], &[2.0; 3]));
     assert_eq!(errors(&[&a, &b], [0, 2].into_iter()), [1.0, 1.0]);

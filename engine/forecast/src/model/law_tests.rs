@@ -13,7 +13,7 @@ fn forecast_on(grid: Grid, values: Vec<f64>, horizon: usize) -> Forecast {
     Model::fit(&series, &settings).unwrap().forecast(&series).unwrap()
 }
 
-/// Bands hold the point, and each lies in the next.
+/// Returns whether the bands contain the point forecast and are nested.
 fn ordered(forecast: &Forecast) -> bool {
     (0..forecast.mean.len()).all(|step| {
         let point = forecast.mean[step];
@@ -36,7 +36,7 @@ proptest! {
         prop_assert!(ordered(&forecast(values, horizon)));
     }
 
-    /// Steps of a quarter of an hour; horizons up to a week.
+    /// Uses 15-minute steps and horizons of up to a week.
     #[test]
     fn finer_grids_forecast(
         values in prop::collection::vec(prop_oneof![Just(0.0), 0.0f64..1e6], 192..2200),
@@ -47,7 +47,7 @@ proptest! {
         prop_assert!(ordered(&forecast));
     }
 
-    /// Steps of a day, of which the week is the only season.
+    /// Uses daily steps, for which the week is the only season.
     #[test]
     fn days_forecast(
         values in prop::collection::vec(prop_oneof![Just(0.0), -1e3f64..1e6], 14..120),
@@ -68,7 +68,7 @@ proptest! {
         prop_assert!(forecast.mean.iter().all(|f| f.is_finite()));
     }
 
-    /// Sixteen times the counts give sixteen times the forecast: roots of such a factor are exact.
+    /// Scaling counts by 16 scales the forecast by 16. The square root of this factor is exact.
     #[test]
     fn counts_scale(values in prop::collection::vec(0u32..50, 60..500)) {
         let values: Vec<f64> = values.into_iter().map(|v| f64::from(v) + 1.0).collect();

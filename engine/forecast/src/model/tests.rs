@@ -7,7 +7,7 @@ fn series(values: Vec<f64>) -> Series {
     Series::new(Grid::HOURLY, Timestamp::default(), values).unwrap()
 }
 
-/// Four weeks with a shape of the day and of the week, and some noise.
+/// Builds a series with daily and weekly seasonality plus noise.
 fn shaped(hours: usize) -> Series {
     let mut rng = Rng::new(3);
     let value = |h: usize| {

@@ -1,4 +1,4 @@
-//! Rows of time and value become a series: every oddity is treated as stated, and counted.
+//! Builds a series from `(time, value)` rows. Irregularities are handled by policy and counted.
 
 use super::{Error, Grid, Series, check};
 use crate::limits::{ROWS, STEPS};
@@ -7,86 +7,82 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use threat::Timestamp;
 
-/// What a step without a row means.
+/// The policy for steps without a row.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Gaps {
-    /// Nothing happened: its value is 0. For counts of events from a source that was up.
+    /// Uses 0. Suitable for event counts from a source that was up.
     #[default]
     Zero,
-    /// It was not observed: the mean of the same step of the season before and after it, as far as
-    /// these were observed, else of the nearest steps that were. Filled values are no evidence:
-    /// no error is measured on them.
+    /// Treats the step as unobserved. It is imputed from the same position in the adjacent seasons
+    /// if they were observed, and otherwise from the nearest observed steps. Imputed values are
+    /// excluded from error metrics.
     Unknown,
 }
 
-/// What several rows of one step mean.
+/// The policy for multiple rows in one step.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Duplicates {
-    /// Parts of one number: they are added.
+    /// Adds the values.
     #[default]
     Sum,
-    /// Readings of one level: their mean.
+    /// Uses the mean.
     Mean,
-    /// Readings of one level: the largest.
+    /// Uses the maximum.
     Largest,
-    /// A mistake.
+    /// Returns an error.
     Refuse,
 }
 
-/// What a value below 0 means.
+/// The policy for negative values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Negatives {
-    /// A value like others.
+    /// Accepts the value.
     Keep,
-    /// Noise around nothing: 0.
+    /// Replaces the value with 0.
     Zero,
-    /// A mistake, as counts have none.
+    /// Returns an error.
     #[default]
     Refuse,
 }
 
-/// What a value that is not a number means.
+/// The policy for NaN values.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum NotANumber {
-    /// The step was not observed, whatever one without a row means: see [`Gaps::Unknown`].
+    /// Treats the step as unobserved regardless of the gap policy. See [`GapPolicy::Unknown`].
     Missing,
-    /// A mistake.
+    /// Returns an error.
     #[default]
     Refuse,
 }
 
-/// How oddities of rows are treated. By default rows are counts of events. An infinite value is
-/// always refused; order never matters.
+/// The policies for irregular rows. The default suits event counts. Infinite values are always
+/// rejected, and row order never matters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Treatment {
-    /// Steps without a row.
     pub gaps: Gaps,
-    /// Steps with several rows.
     pub duplicates: Duplicates,
-    /// Values below 0.
     pub negatives: Negatives,
-    /// Values that are not numbers.
     pub not_a_number: NotANumber,
 }
 
-/// How often each oddity was met.
+/// The number of irregularities of each kind.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Treated {
     /// Steps without a row, between the first and the last one.
     pub gaps: usize,
-    /// Rows beyond the first of their step.
+    /// Rows after the first in their step.
     pub duplicates: usize,
-    /// Negative values that became 0.
+    /// Negative values replaced with 0.
     pub negatives: usize,
-    /// Rows without a number.
+    /// Rows with a NaN value.
     pub not_a_number: usize,
 }
 
 impl Series {
-    /// A series of rows in any order. A row counts for the step that its time is in.
+    /// Builds a series from rows in any order. Each row belongs to the step that contains its time.
     ///
     /// # Errors
-    /// [`Error::Row`] names the first row that the treatment refuses; [`Error::TooMany`] and
+    /// Returns [`Error::Row`] for the first row that the policy rejects, [`Error::TooMany`] or
     /// [`Error::Empty`].
     pub fn from_rows(
         grid: Grid,
@@ -108,7 +104,7 @@ impl Series {
                 }
             }
         }
-        // By value within a step, so that a sum is the same in any order of the rows.
+        // Sort by value within a step, so that the floating-point sum is independent of row order.
         kept.sort_unstable_by(|a, b| a.0.cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2)));
         let (Some(first), Some(last)) = (kept.first(), kept.last()) else {
             return Err(Error::Empty);
@@ -138,7 +134,7 @@ impl Series {
     }
 }
 
-/// The value of a row as it counts, `None` for one that was not observed.
+/// Applies the policy to one value. Returns `None` if it counts as unobserved.
 fn accept(
     row: usize,
     value: f64,
@@ -163,7 +159,7 @@ fn accept(
     }
 }
 
-/// One value of the rows of one step, which are sorted by value.
+/// Merges the rows of one step, which must be sorted by value.
 fn join(same: &[(i64, f64, usize)], duplicates: Duplicates) -> Result<f64, Error> {
     let sum: f64 = same.iter().map(|r| r.1).sum();
     match duplicates {
@@ -179,7 +175,7 @@ fn join(same: &[(i64, f64, usize)], duplicates: Duplicates) -> Result<f64, Error
     }
 }
 
-/// Values for the steps that have none, and their places.
+/// Imputes missing values. Returns all values and the indices of the imputed ones.
 fn fill(values: &[Option<f64>], season: usize) -> (Vec<f64>, Vec<usize>) {
     let nearest = nearest(values);
     let mut filled = Vec::new();
@@ -198,7 +194,7 @@ fn fill(values: &[Option<f64>], season: usize) -> (Vec<f64>, Vec<usize>) {
     (all.collect(), filled)
 }
 
-/// For each place the mean of the observed values next to it on both sides.
+/// Returns, for each index, the mean of the nearest observed values on both sides.
 fn nearest(values: &[Option<f64>]) -> Vec<f64> {
     let mut after = vec![None; values.len()];
     let mut seen = None;

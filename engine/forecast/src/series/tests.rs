@@ -57,7 +57,7 @@ fn oddities_are_treated_as_stated() {
     let (series, treated) = Series::from_rows(Grid::HOURLY, &given, treatment).unwrap();
     assert_eq!(series.values(), [6.0, 3.0, 0.0]);
     assert_eq!(treated, Treated { gaps: 1, duplicates: 1, negatives: 1, not_a_number: 1 });
-    // a row without a value says that nobody looked, not that nothing happened
+    // A NaN row means unobserved, not zero.
     let counts = Treatment { gaps: Gaps::Zero, ..treatment };
     assert_eq!(
         Series::from_rows(Grid::HOURLY, &given, counts).unwrap().0.values(),

@@ -25,9 +25,9 @@ fn noise_trends_and_weekends_are_no_shifts() {
 
 #[test]
 fn the_statistic_is_that_of_the_paper() {
-    // All of the first three are below all of the last three: 3 · 3 pairs.
+    // Each of the first three values is below each of the last three: 3 · 3 pairs.
     assert_eq!(pettitt(&[1.0, 2.0, 3.0, 11.0, 12.0, 13.0]), (3, 9.0));
-    // Equal days count for neither side: 3 · 3 pairs less one are no more than the 2 · 4 before.
+    // Ties count for neither side: 3 · 3 pairs minus one does not beat the earlier 2 · 4.
     assert_eq!(pettitt(&[1.0, 2.0, 3.0, 3.0, 12.0, 13.0]), (2, 8.0));
 }
 

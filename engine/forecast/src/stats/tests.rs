@@ -42,7 +42,7 @@ fn a_normal_value_is_above_its_mean_as_tables_say() {
     near(0.1, 1.281_552);
     near(0.025, 1.959_964);
     near(0.000_5, 3.290_527);
-    // The bounds of intervals rise with their level, up to one of everything.
+    // Interval bounds must increase with the level, up to 100%.
     let mut last = -1.0;
     for step in 0..=10_000 {
         let z = normal_above(0.5 * (1.0 - f64::from(step) / 10_000.0));

@@ -33,7 +33,8 @@ fn within_a_week_no_week_is_seen() {
 
 #[test]
 fn the_rest_of_a_season_weakens_it() {
-    // Medians 3 and 6; the rest −2, −3, 2, 3 has variance 6.5, all have 8.75.
+    // The medians are 3 and 6. The remainder −2, −3, 2, 3 has variance 6.5, against a total of
+    // 8.75.
     let (strength, rest) = season(&[1.0, 3.0, 5.0, 9.0], 2, |i| i % 2);
     assert_eq!(rest, [-2.0, -3.0, 2.0, 3.0]);
     assert!((strength - (1.0 - 6.5 / 8.75)).abs() < 1e-12);

@@ -15,7 +15,8 @@ fn a_month_of_hours_has_eight_origins_a_day_apart() {
 
 #[test]
 fn two_days_have_close_origins_and_a_short_horizon() {
-    // A horizon of a quarter; a day to fit to; the twelve hours between in four steps.
+    // The horizon is a quarter of the series, one day is used for fitting, and the twelve hours in
+    // between are split into four steps.
     let plan = Plan::of(48, 72, HOURLY);
     assert_eq!(plan.origins, [36, 33, 30, 27, 24]);
     assert_eq!((plan.fitted, plan.horizon), (24, 12));
@@ -45,8 +46,8 @@ fn neighbours_are_left_out_where_others_are_left() {
 
 #[test]
 fn only_observed_values_are_scored() {
-    // 5 everywhere, but 13 at hour 66; hour 90 has no row and is filled with the 13 of a day
-    // before. Origins: 84, 74, 64, 54, 44, of twelve hours each.
+    // All values are 5 except for 13 at hour 66. Hour 90 has no row and is imputed with the 13 from
+    // the previous day. The origins are 84, 74, 64, 54 and 44, with twelve hours each.
     let rows: Vec<(Timestamp, f64)> = (0..96)
         .filter(|h| *h != 90)
         .map(|h| (Timestamp::from_micros(h * 3_600_000_000), if h == 66 { 13.0 } else { 5.0 }))

@@ -1,8 +1,9 @@
-//! How good critical windows were, beside the plainest rule: what was critical at the same step of
-//! the long season before will be critical again.
+//! Scores critical windows against a naive baseline, which predicts that a step is critical if the
+//! same step of the previous long season was.
 //!
-//! Windows alone do not tell a good rule from a shy or a loud one: a single window over everything
-//! has a precision and a recall of 1. So the steps are counted, too, and those decide.
+//! Window counts alone cannot separate a good rule from one that alerts too rarely or too often: a
+//! single window over the whole horizon has a precision and recall of 1. Per-step counts are
+//! therefore the deciding metric.
 
 use super::{Rule, merged, steps};
 use crate::forecast::Forecast;
@@ -10,42 +11,42 @@ use crate::series::Series;
 use crate::stats::median;
 use serde::{Deserialize, Serialize};
 
-/// What was said and what came, counted over origins. An episode, or a window, is counted anew from
-/// each origin whose horizon it lies in.
+/// Predicted and actual critical periods, counted over origins. An episode or window is counted
+/// once for each origin whose horizon contains it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Tally {
-    /// Windows that were said, but for those of which nothing was observed.
+    /// Predicted windows with at least one observed step.
     pub windows: usize,
-    /// Of these, those with a critical step in them or as near as the rule merges.
+    /// Predicted windows with a critical step inside them or within the rule's gap.
     pub windows_right: usize,
-    /// Runs of steps that were critical, merged as windows are.
+    /// Runs of actual critical steps, merged like windows.
     pub episodes: usize,
-    /// Of these, those that a window covers a step of.
+    /// Episodes that overlap a predicted window.
     pub episodes_found: usize,
-    /// Observed steps that were said to be critical.
+    /// Observed steps predicted to be critical.
     pub steps_said: usize,
     /// Steps that were critical.
     pub steps_critical: usize,
-    /// Steps that were said and were critical.
+    /// Steps correctly predicted to be critical.
     pub steps_right: usize,
-    /// For each episode found, the steps from the origin to the first one covered.
+    /// For each detected episode, the steps from the origin to its first covered step.
     pub leads: Vec<usize>,
 }
 
-/// The share; `None` of nothing.
+/// Returns `part / all`, or `None` if `all` is 0.
 fn share(part: usize, all: usize) -> Option<f64> {
     (all > 0).then(|| part as f64 / all as f64)
 }
 
-/// The harmonic mean; `None` where one of them is unknown.
+/// Returns the harmonic mean, or `None` if either input is missing.
 fn harmonic(precision: Option<f64>, recall: Option<f64>) -> Option<f64> {
     let (p, r) = (precision?, recall?);
     Some(if p + r > 0.0 { 2.0 * p * r / (p + r) } else { 0.0 })
 }
 
 impl Tally {
-    /// Of one origin: the steps that were said to be critical, whether they were (`None` where
-    /// nothing was observed), and the gap of the rule.
+    /// Counts one origin, given the predicted steps, the actual outcomes (`None` if unobserved) and
+    /// the rule's gap.
     pub fn of(said: &[bool], came: &[Option<bool>], gap: usize) -> Self {
         let critical: Vec<bool> = came.iter().map(|c| *c == Some(true)).collect();
         let observed = |step: &usize| came.get(*step).is_some_and(Option::is_some);
@@ -77,7 +78,7 @@ impl Tally {
         tally
     }
 
-    /// Adds what another one counted.
+    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         self.windows += other.windows;
         self.windows_right += other.windows_right;
@@ -89,55 +90,54 @@ impl Tally {
         self.leads.extend(&other.leads);
     }
 
-    /// The share of windows that were right.
+    /// Returns the fraction of predicted windows that were correct.
     pub fn precision(&self) -> Option<f64> {
         share(self.windows_right, self.windows)
     }
 
-    /// The share of episodes that were found.
+    /// Returns the fraction of episodes that were detected.
     pub fn recall(&self) -> Option<f64> {
         share(self.episodes_found, self.episodes)
     }
 
-    /// The harmonic mean of both. Nothing said of something is 0.
+    /// Returns the window F1 score, which is 0 if there were episodes but no predictions.
     pub fn f1(&self) -> Option<f64> {
         harmonic(self.precision().or((self.episodes > 0).then_some(0.0)), self.recall())
     }
 
-    /// The share of steps said that were critical.
+    /// Returns the fraction of predicted steps that were critical.
     pub fn step_precision(&self) -> Option<f64> {
         share(self.steps_right, self.steps_said)
     }
 
-    /// The share of critical steps that were said.
+    /// Returns the fraction of critical steps that were predicted.
     pub fn step_recall(&self) -> Option<f64> {
         share(self.steps_right, self.steps_critical)
     }
 
-    /// The harmonic mean of both. Nothing said of something is 0.
+    /// Returns the per-step F1 score, which is 0 if there were critical steps but no predictions.
     pub fn step_f1(&self) -> Option<f64> {
         let none_said = (self.steps_critical > 0).then_some(0.0);
         harmonic(self.step_precision().or(none_said), self.step_recall())
     }
 
-    /// The median of [`Tally::leads`], in steps; `None` where nothing was found.
+    /// Returns the median of [`WindowTally::leads`] in steps, or `None` if no episode was detected.
     pub fn median_lead(&self) -> Option<f64> {
         (!self.leads.is_empty()).then(|| median(self.leads.iter().map(|lead| *lead as f64)))
     }
 }
 
-/// A forecaster's windows beside those of the plainest rule, counted alike.
+/// The tallies of a forecaster and of the naive baseline.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Scores {
-    /// Of the forecaster.
     pub forecast: Tally,
-    /// Of the same step of the long season before.
+    /// The baseline that repeats the previous long season.
     pub last_season: Tally,
 }
 
 impl Scores {
-    /// Of one origin: a forecast of what comes after `known`, and what came, by step (`None` where
-    /// nothing was observed).
+    /// Scores one origin, given the forecast that follows `history` and the actual values (`None`
+    /// if unobserved).
     pub fn of(forecast: &Forecast, known: &Series, actual: &[Option<f64>], rule: &Rule) -> Self {
         let thresholds = rule.threshold.by_step(known, forecast.mean.len());
         let came: Vec<Option<bool>> = thresholds
@@ -152,19 +152,19 @@ impl Scores {
         }
     }
 
-    /// Adds what other ones counted.
+    /// Adds the counts of `other`.
     pub fn add(&mut self, other: &Self) {
         self.forecast.add(&other.forecast);
         self.last_season.add(&other.last_season);
     }
 }
 
-/// Which steps after a series the plainest rule says to be critical: those at which the value a
-/// long season before passed the threshold. Where that was not yet observed, none.
+/// Returns the baseline's prediction for each step after `history`: whether the value one long
+/// season earlier exceeded the threshold. Steps without such a value are not critical.
 pub fn last_season(known: &Series, thresholds: &[f64]) -> Vec<bool> {
     let long = known.grid().seasons().long;
     let before = |step: usize| {
-        // Beyond one season the latest one known is taken again.
+        // Beyond one season, repeat the last known season.
         let at = (known.len() + step % long).checked_sub(long)?;
         known.values().get(at).copied()
     };

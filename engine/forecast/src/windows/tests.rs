@@ -1,7 +1,7 @@
 use super::*;
 use crate::{Grid, Model, Settings};
 
-/// Ten an hour, but a hundred at 3, 4 and 6 o'clock.
+/// Builds a series of 10 per hour, with 100 at 03:00, 04:00 and 06:00.
 fn busy_nights() -> (Series, Forecast) {
     let value = |h: usize| if [3, 4, 6].contains(&(h % 24)) { 100.0 } else { 10.0 };
     of(|h| value(h) + (h % 5) as f64)
@@ -25,7 +25,7 @@ fn critical_steps_near_each_other_are_one_window() {
     assert_eq!((window.first, window.last), (3, 6));
     assert_eq!(window.end.since(window.start), 4.0 * 3_600.0);
     assert!(window.probability > 0.9 && window.excess > 100.0);
-    // Three steps that are all but sure to pass: the first.
+    // Three steps are almost certain to exceed the threshold, and the first wins the tie.
     assert_eq!(window.peak, 3);
     assert!(window.upper >= window.expected && window.expected > window.excess);
     assert_eq!(critical(&forecast, &series, &Rule { gap: 0, ..rule }).len(), 2);
@@ -33,7 +33,7 @@ fn critical_steps_near_each_other_are_one_window() {
 
 #[test]
 fn a_window_is_as_likely_as_any_of_its_steps() {
-    // From 0 to 96 in an order that no method finds; more than 80 comes once in six steps.
+    // Unpredictable values from 0 to 96. One step in six exceeds 80.
     let (series, forecast) = of(|h| (h * h * 31 % 97) as f64);
     let rule = Rule { threshold: Threshold::Value(80.0), level: 0.8, gap: 1 };
     let found = critical(&forecast, &series, &rule);
@@ -75,7 +75,7 @@ fn the_usual_is_known_by_hour() {
 
 #[test]
 fn of_rare_events_not_everything_is_critical() {
-    // One event at noon of every other day.
+    // One event at noon every other day.
     let rare = |h: usize| f64::from(u8::from(h % 48 == 12));
     let grid = crate::series::Grid::HOURLY;
     let values = (0..28 * 24).map(rare).collect();
@@ -88,7 +88,7 @@ fn of_rare_events_not_everything_is_critical() {
     let windows = critical(&forecast, &series, &Rule::default());
     let steps: usize = windows.iter().map(|w| w.last - w.first + 1).sum();
     assert!(steps <= 9, "{windows:?}");
-    // Points are 0 where an event is less likely than not; what they add up to is not.
+    // Point forecasts are 0 where an event is unlikely, but the expected total is not.
     let sum = forecast.sum(0..48, 0.8);
     assert!((0.3..3.0).contains(&sum.expected), "{sum:?}");
     assert!(sum.low <= sum.expected && sum.expected <= sum.high);

@@ -1,6 +1,6 @@
 use super::*;
 
-/// What a file gives: its format with each indicator and what is said, and what is left out.
+/// Parses a feed and returns its format, the formatted indicators and the skip counts by reason.
 fn told(file: &str) -> (String, Vec<String>, Vec<(String, u64)>) {
     let mut taken = Vec::new();
     let account = read(file.as_bytes(), &mut |indicator: Indicator| {
@@ -33,7 +33,7 @@ fn plain_lists_have_one_a_line() {
 
 #[test]
 fn tables_are_read_by_the_column_that_has_them() {
-    // As feeds of URLs have it: the names in a comment, and a link to a page about each.
+    // URLhaus style: the header is in a comment, and each row links to a detail page.
     let (format, taken, _) = told(
         "# list of URLs\n# id,dateadded,url,url_status,threat,urlhaus_link\n\
          1,2026-01-01,\"http://b.example/x,y\",\"online\",\"mirai\",\"https://o.example/1/\"\n\
@@ -116,6 +116,6 @@ fn a_file_without_any_says_what_it_is() {
     assert!(fails("hello world\nagain").contains("line 1: hello"), "{}", fails("hello world"));
     assert!(fails("{\"a\": 1}").contains("neither a STIX bundle"));
     assert!(fails("{\"a\"").starts_with("not JSON"));
-    // An empty list is one.
+    // An empty list is valid.
     assert_eq!(told("# nothing today\n").1, Vec::<String>::new());
 }

@@ -122,7 +122,7 @@ fn times_confidence_and_and_are_respected() {
 }
 
 proptest! {
-    /// The filter and the numbers lose nothing and find nothing else.
+    /// The Bloom filter and hashed keys produce no false negatives or false positives.
     #[test]
     fn exactly_the_listed_addresses_are_found(
         listed in prop::collection::btree_set(0u32..5_000, 1..400),

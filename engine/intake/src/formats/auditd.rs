@@ -1,10 +1,10 @@
-//! Events of Linux's audit daemon: `audit.log`, what `ausearch -i` prints, the same lines in syslog
-//! and journals, and the documents of Auditbeat.
+//! Linux audit events: `audit.log`, the output of `ausearch -i`, the same lines in syslog or the
+//! journal, and Auditbeat documents.
 //!
-//! All records of an event are one event here, with the fields that the daemon writes, in clear
-//! text: the arguments `a0`.. are those of the program where one was started, `type`, `name` and
-//! `nametype` have one value a record. Rules about processes, files and connections find what they
-//! ask for under Sysmon's names.
+//! All records of an audit event are merged into one event with the daemon's fields, hex-decoded.
+//! If a program was started, `a0`, `a1` and so on are its arguments. `type`, `name` and `nametype`
+//! have one value per record. Process, file and connection fields are also provided under Sysmon's
+//! names, for rules.
 
 mod beat;
 mod fields;
@@ -23,10 +23,10 @@ use told::{Path, Told};
 
 pub(crate) use beat::claims;
 
-/// What `ausearch` prints between events.
+/// The line that `ausearch` prints between events.
 const SEPARATOR: &str = "----";
 
-/// Types that the kernel prints as numbers where no daemon takes its records.
+/// Record types, which the kernel prints as numbers if no audit daemon is running.
 const TYPES: [(&str, &str); 26] = [
     ("1006", "LOGIN"),
     ("1100", "USER_AUTH"),
@@ -56,14 +56,14 @@ const TYPES: [(&str, &str); 26] = [
     ("1701", "ANOM_ABEND"),
 ];
 
-/// Lines that begin with a type, perhaps behind a node.
+/// Returns whether `record` starts with `type=`, optionally after `node=`, or is a separator.
 pub(crate) fn sniff(record: &[u8]) -> bool {
     let begins = |start: &[u8]| record.starts_with(start);
     let id = || memchr::memmem::find(&record[..record.len().min(512)], b" msg=audit(").is_some();
     record == SEPARATOR.as_bytes() || ((begins(b"type=") || begins(b"node=")) && id())
 }
 
-/// Reads the lines of one event.
+/// Parses the lines of one event.
 pub(crate) fn read(record: &[u8], reading: &Reading<'_>) -> Result<Parsed, Error> {
     if record == SEPARATOR.as_bytes() {
         return Ok(Parsed::Comment);
@@ -74,7 +74,7 @@ pub(crate) fn read(record: &[u8], reading: &Reading<'_>) -> Result<Parsed, Error
     let text = String::from_utf8_lossy(record);
     let mut told = Told::default();
     for line in text.lines() {
-        // what is no record belongs to the text before it
+        // A line without a record header continues the previous text.
         if let Some(head) = Head::of(line, reading.options) {
             told.records(head);
         }
@@ -82,20 +82,20 @@ pub(crate) fn read(record: &[u8], reading: &Reading<'_>) -> Result<Parsed, Error
     told.event(&reading.around)
 }
 
-/// Reads members that Auditbeat wrote.
+/// Parses an Auditbeat document.
 pub(crate) fn read_members(fields: Fields<'_>, reading: &Reading<'_>) -> Result<Parsed, Error> {
     beat::read(fields, reading)
 }
 
-/// A system call whose further records may follow in lines of their own.
+/// A system call whose remaining records may follow on separate lines.
 #[derive(Debug)]
 pub(crate) struct Call {
     event: String,
     fields: Vec<(String, String)>,
 }
 
-/// Reads a record that stands in a line of syslog, or in a journal, of this host. What a system
-/// call's first record says is said of those that follow.
+/// Parses an audit record embedded in a syslog or journal message from `host`. The fields of a
+/// `SYSCALL` record are copied to the following records of the same event.
 pub(super) fn read_message(
     program: &str,
     message: &str,
@@ -110,7 +110,7 @@ pub(super) fn read_message(
     } else if text.starts_with("type=") || text.starts_with("node=") {
         Head::of(text, reading.options)?
     } else if program == "audit" {
-        // journals have the type alone: `SERVICE_START pid=1 ..`
+        // The journal has only the type: `SERVICE_START pid=1 ..`
         let (kind, rest) = text.split_once(' ')?;
         let named = kind.bytes().all(|b| b.is_ascii_uppercase() || b == b'_');
         named.then_some(Head { node: "", kind, id: "", time, interpreted: false, rest })?
@@ -132,13 +132,13 @@ pub(super) fn read_message(
     Some(told.event(&reading.around))
 }
 
-/// A record up to its fields.
+/// The header of an audit record, and its unparsed fields.
 struct Head<'a> {
     node: &'a str,
     kind: &'a str,
     id: &'a str,
     time: Option<Timestamp>,
-    /// `ausearch -i` wrote it: names in the place of numbers, and nothing in quotes.
+    /// Whether `ausearch -i` wrote the record, with names instead of numbers and no quotes.
     interpreted: bool,
     rest: &'a str,
 }
@@ -162,8 +162,8 @@ impl<'a> Head<'a> {
     }
 }
 
-/// `12/22/2026 00:32:12.891`, as `ausearch` prints times; in some languages without the century, or
-/// with the day first.
+/// Parses an `ausearch` time such as `12/22/2026 00:32:12.891`. Some locales omit the century or
+/// put the day first.
 fn printed(text: &str, options: &Options) -> Option<Timestamp> {
     let (date, clock) = text.split_once(' ')?;
     let (rest, year) = date.rsplit_once('/')?;
@@ -177,7 +177,7 @@ fn printed(text: &str, options: &Options) -> Option<Timestamp> {
 }
 
 impl<'a> Told<'a> {
-    /// Adds the fields of a record.
+    /// Adds the fields of one record.
     fn records(&mut self, head: Head<'a>) {
         let Head { node, kind, time, interpreted, rest, .. } = head;
         self.time = self.time.or(time);
@@ -206,7 +206,7 @@ impl<'a> Told<'a> {
         if !path.name.is_empty() {
             self.paths.push(path);
         }
-        // numbers have their names behind a separator
+        // Enriched logs append the resolved names of numeric fields after a separator.
         for (name, value) in fields(names, false, false) {
             if matches!(name, "AUID" | "UID" | "EUID" | "SYSCALL" | "ID") && kind != "PATH" {
                 self.field(name, decoded(value, false));

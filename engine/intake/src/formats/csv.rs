@@ -1,9 +1,9 @@
-//! Tables with a header line, one row a line; how they are written is found by [`crate::table`].
+//! Delimited tables with a header line and one row per line. [`crate::table`] detects the dialect.
 //!
-//! Tables that name both sides of a connection become flows, whatever the names of their columns,
-//! with `label` and `detailed-label` as ground truth; any other table becomes generic events. An
-//! empty cell is an unset field. A quoted cell may not hold a line break: one stray quote would
-//! else swallow the rows after it.
+//! A table with both endpoints of a connection yields flows, with `label` and `detailed-label` as
+//! ground truth. Any other table yields generic events. An empty cell is an unset field. A quoted
+//! cell must not contain a line break, because one stray quote would then swallow the following
+//! rows.
 
 use crate::Options;
 use crate::error::Error;
@@ -19,10 +19,10 @@ use std::sync::Arc;
 use threat::event::{Body, ConnState, Flow, Protocol};
 use threat::{Host, Timestamp};
 
-/// What nfdump writes below its rows; a small table of sums follows.
+/// The line that nfdump writes after its rows, before a small table of totals.
 const SUMMARY: &str = "Summary";
 
-/// A header line, a row as wide as the header that we hold, or what stands before a header.
+/// Returns whether `line` is a header, a row that fits the current header, or a preamble.
 pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
     if line.starts_with(b"{") {
         return false;
@@ -33,7 +33,7 @@ pub(crate) fn sniff(line: &[u8], header: Option<&Header>) -> bool {
         || (header.is_none() && (is_preamble(&text) || Header::lacks_time(&text)))
 }
 
-/// Reads a header line or a row.
+/// Parses a header line or a row.
 pub(crate) fn read(
     line: &[u8],
     state: &mut Option<Arc<Header>>,
@@ -48,7 +48,7 @@ pub(crate) fn read(
         None if is_preamble(&text) => return Ok(Parsed::Comment),
         None => Error::Header("no column names a time"),
     };
-    // a header in the middle begins another table
+    // A header in the middle of the source starts a new table.
     if let Some(other) = Header::of_line(&text) {
         *state = Some(Arc::new(other));
         return Ok(Parsed::Comment);
@@ -59,13 +59,13 @@ pub(crate) fn read(
             Ok(Parsed::Comment)
         }
         Some(header) if is_sum(&text, header) => Ok(Parsed::Comment),
-        // bytes that are no text say more than what was made of them
+        // Invalid UTF-8 is a more useful reason than an error about the decoded text.
         _ => Err(std::str::from_utf8(line).err().map_or(error, |e| Error::Utf8(e.valid_up_to()))),
     }
 }
 
-/// Whether it is known how the table writes its dates: `ahead` is what follows the last record that
-/// was read, and `whole` says that nothing more comes. False when more has to be seen.
+/// Tries to determine the table's date order from the unread bytes `ahead`. Returns `false` if more
+/// input is needed. `at_end` means that no more will arrive.
 #[inline]
 pub(crate) fn is_settled(
     state: &mut Option<Arc<Header>>,
@@ -81,7 +81,7 @@ pub(crate) fn is_settled(
     }
 }
 
-/// Excel's line that names the separator, and titles: one cell above several columns.
+/// Returns whether `line` is Excel's `sep=` line, or a title followed by empty cells.
 fn is_preamble(line: &str) -> bool {
     let title = |separator: char| {
         let mut cells = line.split(separator);
@@ -93,7 +93,7 @@ fn is_preamble(line: &str) -> bool {
     names_separator || [',', ';', '|'].into_iter().any(title)
 }
 
-/// Whether a line is of the small table of sums below one that has ended.
+/// Returns whether `line` belongs to the totals after a table has ended.
 fn is_sum(line: &str, header: &Header) -> bool {
     let numbers = line.bytes().all(|b| b.is_ascii_digit() || matches!(b, b',' | b'.'));
     let names = line.bytes().all(|b| b.is_ascii_lowercase() || matches!(b, b',' | b'_'));
@@ -155,7 +155,7 @@ fn row(text: &str, header: &Header, options: &Options) -> Result<Parsed, Error> 
     draft.finish("csv", if header.flows { "flow" } else { "generic" })
 }
 
-/// What a row tells of a connection that is in no place by itself.
+/// Connection details that do not map directly to a field and are resolved at the end of a row.
 #[derive(Default)]
 struct Told {
     state: bool,
@@ -163,12 +163,13 @@ struct Told {
     refused: bool,
     end: Option<Timestamp>,
     all_bytes: Option<u64>,
-    /// Why a port cannot be read: only TCP and UDP have some.
+    /// An error from parsing a port, which matters only for TCP and UDP.
     port: Option<Error>,
 }
 
 impl Told {
-    /// Puts a cell into its place or remembers it; false when it is to be kept by its name.
+    /// Applies or remembers a cell. Returns `false` if it should also be stored as an untyped
+    /// field.
     fn take(&mut self, draft: &mut Draft, meaning: Meaning, cell: &str) -> bool {
         let Body::Flow(flow) = &mut draft.body else { return false };
         match meaning {
@@ -179,7 +180,7 @@ impl Told {
                 return state.is_some();
             }
             Meaning::Duration(parts) => {
-                // exporters write -1 for what they lost track of
+                // Exporters write -1 for an unknown duration.
                 let time = cell.parse().ok().filter(|n: &f64| n.is_finite() && *n >= 0.0);
                 flow.duration = time.map(|n| n / f64::from(parts));
                 return time.is_some();
@@ -195,7 +196,7 @@ impl Told {
         false
     }
 
-    /// What follows from all cells together.
+    /// Derives the flow fields that depend on several cells.
     fn conclude(
         self,
         flow: &mut Flow,
@@ -227,10 +228,10 @@ impl Told {
     }
 }
 
-/// A number where the cell is one; `80,443` is none, whatever separates cells.
+/// Parses a cell as a number if possible. `80,443` stays text, regardless of the separator.
 fn typed(cell: &str) -> Json<'_> {
     let number = cell.starts_with(|c: char| c.is_ascii_digit() || c == '-' || c == '.');
-    // leading zeros are part of a name (an id, a postal code), not of a number
+    // Leading zeros indicate an identifier or postal code rather than a number.
     let padded = cell.len() > 1 && cell.starts_with('0') && !cell.starts_with("0.");
     if !number || padded {
         return Json::cell(cell);

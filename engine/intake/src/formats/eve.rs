@@ -1,13 +1,14 @@
-//! Suricata's EVE: one JSON object a line, common members and one object named as `event_type`.
+//! Suricata EVE: one JSON object per line, with common members and an object named after
+//! `event_type`.
 //!
-//! A flow's time is when it was logged, after its end, as for the other types: so the records of a
-//! source stay nearly in order. Where that says nothing (all flows are flushed at the exit, and
-//! when a capture is replayed they carry its start) it is the flow's end.
+//! Like the other types, a flow is stamped with the time it was logged, which keeps a source nearly
+//! in order. The flow's end is used instead if the log time is meaningless: flows flushed at
+//! shutdown share one time, and flows from a replayed capture carry its start.
 //!
-//! flow, alert, dns, http, tls, ssh and anomaly are typed; other types are generic. What has no
-//! typed place stays under its dotted name (`flow.reason`). `flow_id` becomes the uid; the client
-//! is the source, also where a record has the sides of an answer. Flow byte counts of Suricata
-//! include headers: they fill the wire bytes, payload bytes stay unset.
+//! The types flow, alert, dns, http, tls, ssh and anomaly are typed; others are generic. Untyped
+//! fields retain their dotted names (`flow.reason`). `flow_id` becomes the uid. The client is
+//! always the source, even in a record for a response. Suricata's byte counts include headers, so
+//! they fill the wire bytes and leave the payload bytes unset.
 
 use crate::error::Error;
 use crate::json::{self, Fields, Json};
@@ -18,7 +19,7 @@ use threat::event::{
 };
 use threat::{Severity, Text, Timestamp};
 
-/// Members that only EVE has together.
+/// Returns whether `fields` have a combination of members that only EVE has.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     let text = |name| json::get(fields, name).and_then(Json::as_str).is_some();
     let sided = ["flow_id", "src_ip", "pcap_cnt", "in_iface"].map(|n| json::has(fields, n));
@@ -30,7 +31,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
                 .is_some_and(|t| matches!(json::get(fields, t), Some(Json::Map(_)))))
 }
 
-/// Reads one record.
+/// Parses one record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("EVE"));
@@ -72,9 +73,8 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     draft.finish("suricata", if event_type.is_empty() { "eve" } else { event_type.as_str() })
 }
 
-/// Whether the record has the sides of a packet that went back to the client, who is the source of
-/// all that a connection is about: alerts on answers, and the answers of name servers since
-/// Suricata 8.
+/// Returns whether the record's endpoints describe a packet sent to the client and must be swapped.
+/// This applies to alerts on responses, and to DNS responses since Suricata 8.
 fn answers(event_type: &str, t: &Taker<'_>, draft: &Draft) -> bool {
     const NAME_SERVERS: [Option<u16>; 3] = [Some(53), Some(5353), Some(5355)];
     match event_type {
@@ -120,11 +120,11 @@ fn flow(t: &mut Taker<'_>) -> Result<Flow, Error> {
     Ok(Flow { state: state(&flow, t), ..flow })
 }
 
-/// Suricata's flow and TCP states as Zeek would name them.
+/// Maps Suricata's flow and TCP states to a Zeek connection state.
 ///
-/// Not TCP: who spoke (`S0` one way, `SF` both), and `OTH` for ICMP, as in Zeek. TCP: the flow
-/// state says how far it came, the TCP state which side began to close, the flags which side
-/// reset.
+/// Without TCP, the state depends on which sides sent packets (`S0` for one, `SF` for both), and
+/// ICMP is `OTH` as in Zeek. With TCP, the flow state gives the progress, the TCP state gives the
+/// side that started closing, and the flags give the side that reset.
 fn state(flow: &Flow, t: &Taker<'_>) -> ConnState {
     let (to_server, to_client) = (flow.orig_packets.unwrap_or(0), flow.resp_packets.unwrap_or(0));
     if flow.protocol != Protocol::Tcp {
@@ -174,7 +174,7 @@ fn alert(t: &mut Taker<'_>) -> Result<Finding, Error> {
     })
 }
 
-/// Both the older form (one `rrname`) and the newer (`dns.queries`).
+/// Parses both the older form with one `rrname` and the newer `dns.queries`.
 fn dns(t: &mut Taker<'_>) -> Dns {
     let mut dns = Dns {
         query: t.text("dns.rrname"),

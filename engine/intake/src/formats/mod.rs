@@ -1,8 +1,9 @@
-//! The formats: one file each, one [`Format`] variant each. To add one, write its file and give
-//! its variant a place in `ALL`, `name`, `sniffs` and `read`; nothing else knows of formats.
+//! The log formats, each with one module and one [`Format`] variant. To add a format, write its
+//! module and add its variant to `ALL`, `name`, `matches_record` and `read`. No other code depends
+//! on the list of formats.
 //!
-//! A format reads one record at a time. JSON formats get the record's members and say by `claims`
-//! whether it is theirs; the others get bytes and say so by `sniff`. Header state is [`Headers`].
+//! A format parses one record at a time. JSON formats recognize a record by its members in
+//! `claims`, and other formats by its bytes in `sniff`. Header state is in [`Headers`].
 
 pub(crate) mod auditd;
 pub(crate) mod csv;
@@ -22,7 +23,7 @@ use crate::wrapper::Around;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
-/// A format that intake reads.
+/// A supported log format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Format {
@@ -34,41 +35,41 @@ pub enum Format {
     SuricataEve,
     /// OCSF 1.x as JSON lines.
     Ocsf,
-    /// Windows events as JSON lines or documents, or lines of XML.
+    /// Windows events as JSON lines, JSON documents or lines of XML.
     Windows,
-    /// Syslog by RFC 5424 or RFC 3164.
+    /// Syslog according to RFC 5424 or RFC 3164.
     Syslog,
     /// Tables with a header line.
     Csv,
-    /// JSON lines of any other shape.
+    /// JSON lines with any other schema.
     Ndjson,
-    /// Events of Linux's audit daemon.
+    /// Linux audit daemon events.
     Auditd,
 }
 
-/// What header lines said: the part of a decoder that outlives a record.
+/// The current header of each tabular format, which persists between records.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Headers {
     pub(crate) zeek: Option<Arc<zeek_tsv::Header>>,
     pub(crate) csv: Option<Arc<csv::Header>>,
 }
 
-/// What reading a record may look at and change.
+/// The state that a parser may read and update while parsing a record.
 pub(crate) struct Reading<'r> {
     pub(crate) headers: &'r mut Headers,
     /// All Zeek headers of the sender, if the source mixes the lines of several files.
     pub(crate) layouts: Option<&'r mut zeek_tsv::Layouts>,
-    /// The last logon of syslog, which `last message repeated 5 times` is about.
+    /// The last syslog logon, to which `last message repeated 5 times` refers.
     pub(crate) last: &'r mut Option<syslog::Last>,
-    /// The last system call that syslog told of, whose other records may follow.
+    /// The last system call logged through syslog, whose remaining records may follow.
     pub(crate) call: &'r mut Option<auditd::Call>,
     pub(crate) options: &'r Options,
-    /// The wrappers that the record is in.
+    /// The metadata of the envelopes around the record.
     pub(crate) around: Around,
 }
 
 impl Format {
-    /// All, the most telling first: the order in which a record is offered to them.
+    /// All formats in detection order, most distinctive first.
     pub const ALL: [Self; 9] = [
         Self::ZeekTsv,
         Self::ZeekJson,
@@ -81,7 +82,7 @@ impl Format {
         Self::Ndjson,
     ];
 
-    /// A stable short name, used on the command line and in configuration.
+    /// Returns the stable short name used on the command line and in configuration.
     pub const fn name(self) -> &'static str {
         match self {
             Self::ZeekTsv => "zeek-tsv",
@@ -96,17 +97,17 @@ impl Format {
         }
     }
 
-    /// The format of that [`name`](Self::name).
+    /// Parses a [`name`](Self::name).
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|f| f.name() == name)
     }
 
-    /// The format of the first record in `beginning` that one of them knows.
+    /// Returns the format of the first recognized record in `prefix`.
     pub fn sniff(beginning: &[u8]) -> Option<Self> {
         crate::reading::sniff(beginning)
     }
 
-    /// Whether a record looks like this format, without reading all of it.
+    /// Returns whether `record` looks like this format, without parsing it into an event.
     pub(crate) fn sniffs(self, record: &[u8], headers: &Headers, options: &Options) -> bool {
         match self {
             Self::ZeekTsv => zeek_tsv::sniff(record, headers.zeek.as_deref()),
@@ -118,7 +119,8 @@ impl Format {
         }
     }
 
-    /// Whether JSON members are this format's. Unknown shapes are what nobody else claims.
+    /// Returns whether a JSON record belongs to this format. `Ndjson` takes every record that no
+    /// other format claims.
     fn claims(self, fields: &Fields<'_>) -> bool {
         match self {
             Self::ZeekJson => zeek_json::claims(fields),
@@ -131,7 +133,7 @@ impl Format {
         }
     }
 
-    /// Reads one record.
+    /// Parses one record.
     pub(crate) fn read(self, record: &[u8], reading: &mut Reading<'_>) -> Result<Parsed, Error> {
         match self {
             Self::ZeekTsv => match &mut reading.layouts {
@@ -153,7 +155,7 @@ impl Format {
         }
     }
 
-    /// Reads JSON members in this format.
+    /// Parses the members of a JSON record in this format.
     fn read_members(self, fields: Fields<'_>, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
         match self {
             Self::ZeekJson => zeek_json::read(fields),
@@ -166,17 +168,17 @@ impl Format {
     }
 }
 
-/// The JSON formats that know their records by their members.
+/// The JSON formats that recognize their records by member names.
 const CLAIMING: [Format; 5] =
     [Format::ZeekJson, Format::SuricataEve, Format::Ocsf, Format::Windows, Format::Auditd];
 
-/// Reads JSON members in the format that claims them.
+/// Parses the members of a JSON record in the format that claims them.
 pub(crate) fn read_members(fields: Fields<'_>, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     let format = CLAIMING.into_iter().find(|f| f.claims(&fields)).unwrap_or(Format::Ndjson);
     format.read_members(fields, reading)
 }
 
-/// The members of a JSON record.
+/// Parses a JSON record into its members.
 fn members(record: &[u8]) -> Result<Fields<'_>, Error> {
     let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
     json::parse(text)

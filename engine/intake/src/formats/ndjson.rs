@@ -1,6 +1,6 @@
-//! JSON lines of unknown shape: everything is kept by name; time, sides and account are found by
-//! their common names. Records that a better-known JSON format claims are left to it, and those
-//! that are wrapped around another record are opened (`wrapper`).
+//! JSON lines of unknown schema. All fields are stored by name, and the time, endpoints and user
+//! are found by their common names. Records that a specific JSON format claims are left to it, and
+//! envelopes around other records are unwrapped by `wrapper`.
 
 use super::Reading;
 use crate::error::Error;
@@ -9,7 +9,7 @@ use crate::record::{Draft, Parsed};
 use crate::{common, wrapper};
 use threat::event::Body;
 
-/// Reads one record. Objects inside become dotted names.
+/// Parses one record, flattening nested objects to dotted names.
 pub(crate) fn read(fields: Fields<'_>, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     if let Some(parsed) = wrapper::open(&fields, reading) {
         return Ok(parsed);

@@ -1,8 +1,8 @@
-//! OCSF 1.x as JSON lines: network (4001), HTTP (4002), DNS (4003), authentication (3002),
-//! detection finding (2004) and network file (4010) are typed, other classes are generic.
+//! OCSF 1.x as JSON lines. Network (4001), HTTP (4002), DNS (4003), authentication (3002),
+//! detection finding (2004) and network file (4010) are typed; other classes are generic.
 //!
-//! What Watchfire wrote itself (`emit`) carries `unmapped.watchfire` and is read back to an equal
-//! event. Of other producers every attribute without a typed place is kept under its dotted name.
+//! Records written by `emit` carry `unmapped.watchfire` and parse back to an equal event. For other
+//! producers, every untyped attribute is stored under its dotted name.
 
 use crate::emit::OWN;
 use crate::error::Error;
@@ -16,20 +16,21 @@ use threat::event::{
 };
 use threat::{EventClass, Severity, Text, Timestamp};
 
-/// A class and nothing that another format writes.
+/// Returns whether `fields` have `class_uid` and either `metadata` or `time`.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     json::has(fields, "class_uid") && (json::has(fields, "metadata") || json::has(fields, "time"))
 }
 
-/// Attributes that follow from the typed ones; of our own records they are not kept.
+/// The contents of `unmapped` in a record that Watchfire wrote. The other untyped attributes of
+/// such a record are derived from typed fields and are dropped.
 struct Ours<'a> {
     own: Taker<'a>,
-    /// Place of each name of `extra`, where it is not their own order.
+    /// The original index of each `extra` field. Empty if the fields were sorted.
     order: BTreeMap<Text, usize>,
     extra: Fields<'a>,
 }
 
-/// Reads one record.
+/// Parses one record.
 pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("OCSF"));
@@ -73,7 +74,7 @@ pub(crate) fn read(mut fields: Fields<'_>) -> Result<Parsed, Error> {
     draft.finish(&product, &service)
 }
 
-/// Takes `unmapped` where it is our own: our member, and `extra` beside it.
+/// Removes and splits `unmapped` if it contains Watchfire's extension object.
 fn take_own<'a>(fields: &mut Fields<'a>) -> Option<Ours<'a>> {
     let is_own =
         |v: &Json<'_>| matches!(v, Json::Map(m) if matches!(json::get(m, OWN), Some(Json::Map(_))));
@@ -97,7 +98,7 @@ fn take_own<'a>(fields: &mut Fields<'a>) -> Option<Ours<'a>> {
     Some(Ours { own: Taker::new(own), order, extra })
 }
 
-/// Milliseconds since the epoch, as OCSF says; our own microseconds where they say more.
+/// Returns the extension's time in microseconds, or else the OCSF time in milliseconds.
 fn time(t: &mut Taker<'_>, own: &mut Taker<'_>) -> Result<Option<Timestamp>, Error> {
     if let Some(Json::Int(micros)) = own.take("time") {
         t.take("time");
@@ -128,7 +129,7 @@ fn class_of(class_uid: u64, t: &Taker<'_>) -> EventClass {
     }
 }
 
-/// A foreign record's log: the class by name, or by number.
+/// Returns the service name for another producer's record: its class name or number.
 fn class_name(class_uid: u64, t: &Taker<'_>) -> Text {
     let known = match class_uid {
         2004 => "detection_finding",
@@ -148,7 +149,7 @@ fn class_name(class_uid: u64, t: &Taker<'_>) -> Text {
     }
 }
 
-/// The endpoints: at the top, in a finding's first evidence, or in our own member.
+/// Reads the endpoints from an alert's first evidence, the extension object, or the top level.
 fn sides(
     draft: &mut Draft,
     t: &mut Taker<'_>,
@@ -163,7 +164,7 @@ fn sides(
         let mut evidence = Taker::new(evidence);
         endpoints(draft, &mut evidence)?;
         let only = matches!(t.peek("evidences"), Some(Json::List(list)) if list.len() == 1);
-        // what else the evidence says is kept with it
+        // Evidence with additional members remains an untyped field.
         if only && evidence.fields.is_empty() {
             t.take("evidences");
         }
@@ -223,7 +224,7 @@ fn flow(t: &mut Taker<'_>, own: &mut Taker<'_>) -> Result<Flow, Error> {
             t.take("status_code");
             state
         }
-        // the middle of what `emit` maps to each activity
+        // Choose a representative of the states that `emit` maps to each activity.
         None => match activity.as_str() {
             "1" => ConnState::S1,
             "2" => ConnState::SF,

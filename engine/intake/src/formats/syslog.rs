@@ -1,10 +1,9 @@
-//! Syslog lines: RFC 5424, RFC 3164 (no year: it and the offset are options) and the RFC 3339 time
-//! that rsyslog writes to files. Messages of login services become authentications
-//! (`auth_message`).
+//! Syslog lines in RFC 5424, RFC 3164 and rsyslog's file format with RFC 3339 times. RFC 3164 has
+//! no year or UTC offset, so both come from the options. Messages from login services become
+//! authentication events (see `auth_message`).
 //!
-//! Bytes that are not UTF-8 are allowed here alone: RFC 3164 names no encoding. They become
-//! replacement characters and the event carries `invalid_utf8`. Framing on a wire (RFC 6587) is
-//! the source's work.
+//! RFC 3164 specifies no encoding, so invalid UTF-8 is allowed. It is replaced, and the event gets
+//! an `invalid_utf8` field. Transport framing (RFC 6587) is left to the source.
 
 mod zone;
 
@@ -20,7 +19,7 @@ use std::borrow::Cow;
 use threat::event::{Authentication, Body, Outcome, Value};
 use threat::{Host, Text, Timestamp};
 
-/// What a line says before its message.
+/// A syslog line split into its header fields and message.
 #[derive(Debug, Default)]
 struct Line<'a> {
     time: Option<Timestamp>,
@@ -31,19 +30,19 @@ struct Line<'a> {
     message_id: Option<&'a str>,
     data: Vec<(String, String)>,
     message: &'a str,
-    /// A container's runtime wrote the header.
+    /// Whether a container runtime wrote the header.
     of_container: bool,
-    /// The program had no clock to ask: the nil value of RFC 5424.
+    /// Whether the timestamp is the RFC 5424 nil value.
     without_clock: bool,
 }
 
-/// A priority in brackets, a month's name, or an RFC 3339 time followed by a host.
+/// Returns whether `line` starts with a valid syslog header.
 pub(crate) fn sniff(line: &[u8], options: &Options) -> bool {
     let text = String::from_utf8_lossy(line);
     split(&text, options).is_ok()
 }
 
-/// A logon that was told, and where.
+/// The last logon parsed, with its host and program.
 #[derive(Debug)]
 pub(crate) struct Last {
     host: Text,
@@ -51,7 +50,7 @@ pub(crate) struct Last {
     told: Told,
 }
 
-/// Reads one line.
+/// Parses one line.
 pub(crate) fn read(line: &[u8], reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     let text = String::from_utf8_lossy(line);
     let repaired = matches!(text, Cow::Owned(_));
@@ -63,8 +62,8 @@ pub(crate) fn read(line: &[u8], reading: &mut Reading<'_>) -> Result<Parsed, Err
     Ok(parsed)
 }
 
-/// Reads a line that stands in a wrapper. Without a header of its own it is the message of the
-/// program that the wrapper names.
+/// Parses a line inside an envelope. A line without its own header is treated as a message from the
+/// envelope's program.
 pub(crate) fn read_inside(text: &str, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     if split(text, reading.options).is_ok() {
         return read_text(text, reading);
@@ -113,7 +112,7 @@ fn read_text(text: &str, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     event(line, text, reading)
 }
 
-/// Returns the time of a line that names no zone, if its envelope reveals the zone and the year.
+/// Returns the time of a line without a zone, if its envelope reveals the zone and the year.
 fn time_by_envelope(text: &str, envelope: Timestamp, options: &Options) -> Option<Timestamp> {
     const HOUR: i32 = 3_600;
     let latest = envelope.plus_secs(f64::from(24 * HOUR));
@@ -126,14 +125,14 @@ fn time_by_envelope(text: &str, envelope: Timestamp, options: &Options) -> Optio
             .time
     };
     let clock = read_in(0)?;
-    // A line that names its zone has the same time whichever zone is assumed.
+    // A line with an explicit zone has the same time under any assumed zone.
     if read_in(HOUR)? == clock {
         return None;
     }
     zone::align(clock, clock.plus_secs(-f64::from(options.utc_offset_seconds)), envelope)
 }
 
-/// The event of a line.
+/// Builds the event for a split line.
 fn event(line: Line<'_>, text: &str, reading: &mut Reading<'_>) -> Result<Parsed, Error> {
     let here = (line.host, line.time);
     if let Some(audited) = auditd::read_message(line.program, line.message, here, reading) {
@@ -141,7 +140,7 @@ fn event(line: Line<'_>, text: &str, reading: &mut Reading<'_>) -> Result<Parsed
     }
     let last = &mut *reading.last;
     let program = line.program.rsplit('/').next().unwrap_or(line.program).to_ascii_lowercase();
-    // OpenSSH 9.8 moved the work on a connection into a program of its own
+    // Since OpenSSH 9.8, `sshd-session` handles connections.
     let program = if program == "sshd-session" { "sshd".to_owned() } else { program };
     let mut draft = Draft::new(Body::Generic);
     draft.time = Some(line.time.ok_or_else(|| Error::Time(crate::error::shown(text)))?);
@@ -198,7 +197,7 @@ fn event(line: Line<'_>, text: &str, reading: &mut Reading<'_>) -> Result<Parsed
     draft.finish("linux", &service)
 }
 
-/// What of a line has no typed place.
+/// Adds the untyped fields of `line`.
 fn keep(draft: &mut Draft, line: &Line<'_>) {
     draft.keep("message", Json::cell(line.message));
     if let Some(pid) = line.pid {
@@ -213,24 +212,24 @@ fn keep(draft: &mut Draft, line: &Line<'_>) {
     }
 }
 
-/// `last message repeated N times`, which syslog daemons write for equal lines.
+/// Parses `last message repeated N times`, which syslog daemons write for duplicate lines.
 fn repeats(message: &str) -> Option<u32> {
     let times =
         message.trim_end().strip_prefix("last message repeated ")?.strip_suffix(" times")?;
     times.parse().ok().filter(|times| *times > 0)
 }
 
-/// `<PRI>` and the rest of the line. RFC 5424 allows up to 191.
+/// Splits off `<PRI>`, which RFC 5424 limits to 191.
 fn priority(text: &str) -> Option<(u16, &str)> {
     let (number, rest) = text.strip_prefix('<')?.split_once('>')?;
     let number = number.parse().ok().filter(|n| *n <= 191)?;
     Some((number, rest))
 }
 
-/// Relays that have put a header of their own in front of a line, at most.
+/// The maximum number of relay headers in front of a line.
 const RELAYS: u8 = 2;
 
-/// The parts of a line in any of the three forms.
+/// Splits a line in any of the three formats.
 fn split<'a>(text: &'a str, options: &Options) -> Result<Line<'a>, Error> {
     split_relayed(text, options, RELAYS)
 }
@@ -245,11 +244,11 @@ fn split_relayed<'a>(text: &'a str, options: &Options, relays: u8) -> Result<Lin
     }
     let (year, offset) = (options.reference_year, options.utc_offset_seconds);
     let (time, rest) = match time::yearless(rest, year, offset) {
-        // A day that is still to come, or that this year does not have.
+        // The date is in the future or does not exist this year, so try the previous year.
         Some((time, after))
             if options.not_after.is_some_and(|limit| time.is_none_or(|t| t > limit)) =>
         {
-            // A year written in the text stands: then both readings are the same.
+            // An explicit year in the text takes precedence, so both parses then agree.
             time::yearless(rest, year - 1, offset).unwrap_or((time, after))
         }
         Some(found) => found,
@@ -257,20 +256,20 @@ fn split_relayed<'a>(text: &'a str, options: &Options, relays: u8) -> Result<Lin
             let (word, after) = rest.split_once(' ').ok_or(Error::Syslog("no time"))?;
             match time::iso(word, offset) {
                 Some(time) if word.len() > 10 => (Some(time), after),
-                // a relay may pass a message on without time and host
+                // A relay may forward a message without a time and host.
                 _ => return Err(Error::Syslog("no time")),
             }
         }
     };
     let rest = rest.trim_start();
     let (host, after) = rest.split_once(' ').ok_or(Error::Syslog("no host"))?;
-    // What programs say to the daemon of their own machine has no host.
+    // Messages sent to the local daemon have no host.
     let (host, rest) = if is_process(host) { ("", rest) } else { (host, after) };
     if host.ends_with(':') || host.starts_with(['{', '[']) {
         return Err(Error::Syslog("no host"));
     }
     if let ("stdout" | "stderr", Some((part, message))) = (host, rest.split_once(' ')) {
-        // `2026-12-14T09:00:00.1Z stdout F message`, as Kubernetes keeps the output of containers
+        // Kubernetes stores container output as `2026-12-14T09:00:00.1Z stdout F message`.
         match part {
             "F" => {
                 return Ok(Line { time, message, of_container: true, ..Line::default() });
@@ -304,7 +303,8 @@ fn split_relayed<'a>(text: &'a str, options: &Options, relays: u8) -> Result<Lin
     Ok(Line { time, priority: found, host, program, pid, message, ..Line::default() })
 }
 
-/// Whether a time may begin here, told from a few bytes: this is asked of every line.
+/// Returns whether `rest` may start with a header. It checks only a few bytes, because it runs for
+/// every line.
 fn begins_like_a_header(rest: &str) -> bool {
     matches!(
         rest.as_bytes(),
@@ -314,8 +314,10 @@ fn begins_like_a_header(rest: &str) -> bool {
     )
 }
 
-/// The host that wrote a message, and what follows: a relay may write its own name before it, and
-/// some daemons the facility and severity behind it (`web1 auth.info sshd[1]: ..`).
+/// Returns the originating host and the rest of the line.
+///
+/// A relay may insert its own name before the host, and some daemons add the facility and severity
+/// after it (`web1 auth.info sshd[1]: ..`).
 fn relayed<'a>(host: &'a str, rest: &'a str) -> (&'a str, &'a str) {
     let Some((word, after)) = rest.split_once(' ') else { return (host, rest) };
     let is_level = |word: &str| {
@@ -326,7 +328,7 @@ fn relayed<'a>(host: &'a str, rest: &'a str) -> (&'a str, &'a str) {
     if is_level(word) {
         return (host, after);
     }
-    // The second word is a host's name only where the third is a tag with its process.
+    // The second word is a host name only if the third is a tag with a PID.
     let named = |c: char| c.is_ascii_alphanumeric() || "-._:".contains(c);
     let next = after.split(' ').next().unwrap_or_default();
     if !word.ends_with(':') && word.chars().all(named) && is_process(next) {
@@ -335,7 +337,7 @@ fn relayed<'a>(host: &'a str, rest: &'a str) -> (&'a str, &'a str) {
     (host, rest)
 }
 
-/// Whether a word is a tag with its process: `sshd[812]:`.
+/// Returns whether `word` is a tag with a PID, such as `sshd[812]:`.
 fn is_process(word: &str) -> bool {
     let inside = word.strip_suffix("]:").and_then(|word| word.split_once('['));
     inside.is_some_and(|(name, pid)| {
@@ -343,18 +345,19 @@ fn is_process(word: &str) -> bool {
     })
 }
 
-/// Facilities by their names in syslog.conf(5), without numbers behind them.
+/// The facility names from syslog.conf(5), without numeric suffixes.
 const FACILITIES: [&str; 14] = [
     "auth", "authpriv", "security", "cron", "daemon", "ftp", "kern", "local", "lpr", "mail",
     "news", "syslog", "user", "uucp",
 ];
 
-/// Severities by their names in syslog.conf(5).
+/// The severity names from syslog.conf(5).
 const SEVERITIES: [&str; 11] = [
     "emerg", "panic", "alert", "crit", "err", "error", "warning", "warn", "notice", "info", "debug",
 ];
 
-/// `TAG[PID]: message` of RFC 3164, with `TAG(module)[PID]:`, `TAG VERSION:` and no tag at all.
+/// Splits the RFC 3164 `TAG[PID]: message`. Also accepts `TAG(module)[PID]:`, `TAG VERSION:` and no
+/// tag.
 fn tag(rest: &str) -> (&str, Option<&str>, &str) {
     let Some((head, message)) =
         rest.split_once(": ").or_else(|| rest.strip_suffix(':').map(|h| (h, "")))
@@ -378,7 +381,7 @@ fn tag(rest: &str) -> (&str, Option<&str>, &str) {
     (name, pid, message)
 }
 
-/// RFC 5424 after `<PRI>1 `.
+/// Parses an RFC 5424 line after `<PRI>1 `.
 fn structured<'a>(
     rest: &'a str,
     priority: Option<u16>,
@@ -408,7 +411,8 @@ fn structured<'a>(
     })
 }
 
-/// Structured data: `[id name="value" ..]..`, as `id.name`. `\"`, `\\` and `\]` are escapes.
+/// Parses structured data (`[id name="value" ..]..`) into fields named `id.name`. `\"`, `\\` and
+/// `\]` are escapes.
 fn elements(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
     const BROKEN: Error = Error::Syslog("broken structured data");
     let mut found = Vec::new();
@@ -431,7 +435,7 @@ fn elements(text: &str) -> Result<(Vec<(String, String)>, &str), Error> {
     Ok((found, rest))
 }
 
-/// The value up to its closing quote, and what follows.
+/// Returns the value up to its closing quote, and the remaining text.
 fn quoted_value(text: &str) -> Option<(String, &str)> {
     let mut value = String::new();
     let mut chars = text.char_indices();
@@ -440,7 +444,7 @@ fn quoted_value(text: &str) -> Option<(String, &str)> {
             '"' => return Some((value, &text[i + 1..])),
             '\\' => match chars.next()?.1 {
                 escaped @ ('"' | '\\' | ']') => value.push(escaped),
-                // any other backslash stands for itself
+                // Any other backslash is literal.
                 plain => value.extend(['\\', plain]),
             },
             c => value.push(c),

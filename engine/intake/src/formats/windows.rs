@@ -1,11 +1,11 @@
-//! Windows events as lines of XML (`xml`) or JSON: flat objects with `EventID`, and the nested form
-//! of EVTX exports (`{"Event": {"System": .., "EventData": ..}}`), whose data fields are lifted to
-//! plain names.
+//! Windows events as XML lines (see `xml`) or JSON. JSON may be flat with an `EventID`, or nested
+//! as in EVTX exports (`{"Event": {"System": .., "EventData": ..}}`), whose data fields are lifted
+//! to the top level.
 //!
-//! Names in `extra` are the ones that Sigma rules use (`Image`, `CommandLine`, `Provider_Name`),
-//! so fields that also fill a typed place (account, address) stay there too. Channels become
-//! services by Sigma's own names. Logon records of the security log are authentications; the rest
-//! is generic. What shippers and PowerShell call the fields is in `names`.
+//! `extra` uses the field names of Sigma rules (`Image`, `CommandLine`, `Provider_Name`), so fields
+//! that fill a typed slot, such as the account or address, also remain there. Channels map to
+//! Sigma's service names. Logon records from the Security log become authentication events, and all
+//! others are generic. The field names used by shippers and PowerShell are in `names`.
 
 mod names;
 mod xml;
@@ -18,7 +18,7 @@ use threat::event::{AuthActivity, Authentication, Body, Outcome};
 use threat::{Host, Text};
 pub(crate) use xml::sniff as sniffs_xml;
 
-/// An event object, or an id with something that only Windows has.
+/// Returns whether `fields` are an `Event` object, or an event ID with a Windows-specific member.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     if let Some(Json::Map(event)) = json::get(fields, "Event") {
         return json::has(event, "System");
@@ -35,7 +35,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     json::has(fields, "EventID") && marks.iter().any(|m| json::has(fields, m))
 }
 
-/// Members under which shippers keep an event: Winlogbeat and the Elastic Agent, Wazuh.
+/// Returns the event object inside a Winlogbeat, Elastic Agent or Wazuh document.
 fn shipped<'f, 'a>(fields: &'f Fields<'a>) -> Option<&'f Fields<'a>> {
     let map = |fields: &'f Fields<'a>, name| match json::get(fields, name) {
         Some(Json::Map(inner)) => Some(inner),
@@ -46,13 +46,13 @@ fn shipped<'f, 'a>(fields: &'f Fields<'a>) -> Option<&'f Fields<'a>> {
     winlog.or_else(|| wazuh().filter(|w| json::has(w, "system")))
 }
 
-/// Reads one record in XML.
+/// Parses one XML record.
 pub(crate) fn read_xml(record: &[u8]) -> Result<Parsed, Error> {
     let text = std::str::from_utf8(record).map_err(|e| Error::Utf8(e.valid_up_to()))?;
     read(xml::members(text)?)
 }
 
-/// Reads one record.
+/// Parses one JSON record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Windows event"));
@@ -75,7 +75,7 @@ pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     event(flat)
 }
 
-/// The event of fields under the names that the event log gives them.
+/// Builds an event from flat fields with the event log's names.
 fn event(mut flat: Fields<'_>) -> Result<Parsed, Error> {
     let event_id = json::get(&flat, "EventID").and_then(|v| v.count().ok().flatten());
     if let (Some(id), Some((_, v))) = (event_id, flat.iter_mut().find(|(n, _)| n == "EventID")) {
@@ -99,7 +99,7 @@ fn event(mut flat: Fields<'_>) -> Result<Parsed, Error> {
     draft.finish("windows", &service)
 }
 
-/// The parts of an `Event` object.
+/// Flattens the children of an `Event` object.
 fn lift<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     for (part, value) in parts {
         match (part.as_ref(), value) {
@@ -109,7 +109,7 @@ fn lift<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
                 }
             }
             ("EventData", Json::Map(members)) => data(members, flat),
-            // one object named after the event holds the fields
+            // The fields are inside one object named after the event.
             ("UserData", Json::Map(members)) => {
                 for (name, value) in members {
                     match value {
@@ -124,11 +124,11 @@ fn lift<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     }
 }
 
-/// Attributes that exporters put beside an element's text.
+/// The keys under which exporters store an element's attributes.
 const ATTRIBUTES: [&str; 2] = ["#attributes", "@attributes"];
 
-/// A system element: its text under its own name, its attributes as `Element_Attribute`. The time
-/// of creation loses its wrapping.
+/// Flattens a `System` element: its text goes under its own name, and its attributes under
+/// `Element_Attribute`. The creation time becomes plain `SystemTime`.
 fn system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) {
     let Json::Map(members) = value else {
         let provider = matches!(name.as_ref(), "Provider" | "ProviderName" | "SourceName");
@@ -143,7 +143,7 @@ fn system_field<'a>(name: Cow<'a, str>, value: Json<'a>, flat: &mut Fields<'a>) 
     if matches!(name.as_ref(), "EventData" | "UserData") {
         return data(members, flat);
     }
-    // `evtx_dump --separate-json-attributes` has them beside the element.
+    // `evtx_dump --separate-json-attributes` stores attributes in a sibling member.
     let name = name.strip_suffix("_attributes").unwrap_or(&name).to_owned();
     for (inner, value) in members {
         match (inner.as_ref(), value) {
@@ -167,7 +167,7 @@ fn attribute_name<'a>(element: &str, attribute: &str) -> Cow<'a, str> {
     }
 }
 
-/// Data fields under plain names; `Data` lists of named texts are unpacked.
+/// Flattens event data, unpacking `Data` lists of named values.
 fn data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
     for (name, value) in members {
         match (name.as_ref(), value) {
@@ -190,7 +190,8 @@ fn data<'a>(members: Fields<'a>, flat: &mut Fields<'a>) {
     }
 }
 
-/// `{"#attributes": {"Name": n}, "#text": v}` or `{"@Name": n, "#text": v}` as a field.
+/// Converts `{"#attributes": {"Name": n}, "#text": v}` or `{"@Name": n, "#text": v}` to a field. An
+/// unnamed value is returned as `Err`.
 fn named(item: Json<'_>) -> Result<(Cow<'_, str>, Json<'_>), Json<'_>> {
     let Json::Map(members) = item else { return Err(item) };
     let mut name = None;
@@ -211,13 +212,13 @@ fn named(item: Json<'_>) -> Result<(Cow<'_, str>, Json<'_>), Json<'_>> {
     name.map(|n| (n, text.clone())).ok_or(text)
 }
 
-/// A text that says something.
+/// Returns a field's text, unless it is empty or a placeholder.
 fn told(flat: &Fields<'_>, name: &str) -> Option<Text> {
     json::get(flat, name).and_then(Json::text).filter(|t| !matches!(t.as_str(), "-" | "N/A"))
 }
 
-/// Domains of accounts that each machine has of its own, such as `SYSTEM`: as one account on many
-/// machines they would look like somebody who moves about.
+/// The domains of built-in local accounts such as `SYSTEM`. Treating them as one account across
+/// machines would look like lateral movement.
 const OF_THE_MACHINE: [&str; 3] = ["NT AUTHORITY", "Window Manager", "Font Driver Host"];
 
 fn people_and_places(draft: &mut Draft, flat: &Fields<'_>) -> Result<(), Error> {
@@ -240,13 +241,13 @@ fn people_and_places(draft: &mut Draft, flat: &Fields<'_>) -> Result<(), Error> 
     };
     draft.src_host = host(&["SourceIp", "IpAddress", "ClientAddress", "SourceAddress"]);
     if logon && draft.src_host.as_ref().is_some_and(Host::is_loopback) {
-        // At the machine itself, which is named below.
+        // A local logon. The machine itself is set as the destination below.
         draft.src_host = None;
     }
     if draft.src_host.is_some() {
         draft.src_port = port(&["SourcePort", "IpPort"])?.filter(|p| *p != 0);
     } else if let Some(client) = told(flat, "ClientIP") {
-        // Remote desktop has the port behind the address.
+        // Remote Desktop appends the port to the address.
         let (address, port) = client.rsplit_once(':').unwrap_or((&client, ""));
         draft.src_host = Some(Host::parse(address.trim_matches(['[', ']'])));
         draft.src_port = port.parse().ok();
@@ -261,7 +262,7 @@ fn people_and_places(draft: &mut Draft, flat: &Fields<'_>) -> Result<(), Error> 
     Ok(())
 }
 
-/// Logons, logoffs and failed logons of the security log.
+/// Returns an authentication body for Security log logons, logoffs and failed logons.
 fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
     let security = json::get(flat, "Channel").and_then(Json::as_str) == Some("Security");
     let (activity, outcome) = match event_id {
@@ -285,7 +286,7 @@ fn body(event_id: Option<u64>, flat: &Fields<'_>) -> Body {
     }))
 }
 
-/// Sigma's name of the log, from the channel; else from the provider.
+/// Returns Sigma's service name for the channel, falling back to the provider.
 fn service(flat: &Fields<'_>) -> Text {
     let channel = told(flat, "Channel").or_else(|| told(flat, "Provider_Name")).unwrap_or_default();
     let lower = channel.to_ascii_lowercase();
@@ -316,7 +317,8 @@ fn service(flat: &Fields<'_>) -> Text {
     if !known.is_empty() {
         return known.into();
     }
-    // `Microsoft-Windows-Sysmon/Operational` is `sysmon`, `DNS Server` is `dns-server`
+    // `Microsoft-Windows-Sysmon/Operational` becomes `sysmon`, and `DNS Server` becomes
+    // `dns-server`.
     let middle = lower.strip_prefix("microsoft-windows-").unwrap_or(&lower);
     let middle = middle.split('/').next().unwrap_or(middle);
     Text::from(middle.replace(' ', "-"))

@@ -1,8 +1,8 @@
-//! Zeek's JSON logs: one object a line, flat keys with dots; times as seconds, ISO 8601 or epoch
-//! ms.
+//! Zeek JSON logs: one object per line with flat, dotted keys. Times are epoch seconds, ISO 8601 or
+//! epoch milliseconds.
 //!
-//! `_path` names the log where it is written; otherwise the keys do. What the fields mean stands
-//! in `zeek`. Objects inside (shippers expand `id`) are flattened to the dotted names.
+//! The log type comes from `_path`, or is inferred from the keys. `zeek` maps the fields. Nested
+//! objects, such as the `id` that shippers expand, are flattened to dotted names.
 
 use crate::error::Error;
 use crate::json::{self, Fields, Json};
@@ -11,7 +11,7 @@ use crate::zeek::{self, Log, SCRIPTS};
 use crate::zeek_places::{Place, place};
 use threat::Text;
 
-/// Keys that no other format has.
+/// Returns whether `fields` have keys that only Zeek uses.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     fields.iter().any(|(name, _)| name == "_path" || place(Log::Other, name) == Place::SrcHost)
         || (json::has(fields, "ts") && matches!(json::get(fields, "id"), Some(Json::Map(_))))
@@ -19,13 +19,13 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
         || is_script(fields)
 }
 
-/// A record of `loaded_scripts`, which has a script's file and no time.
+/// Returns whether this is a `loaded_scripts` record, which has a script path and no time.
 fn is_script(fields: &Fields<'_>) -> bool {
     let [(name, Json::Text(file))] = fields.as_slice() else { return false };
     name == "name" && (file.ends_with(".zeek") || file.ends_with(".bro"))
 }
 
-/// Reads one record.
+/// Parses one record.
 pub(crate) fn read(fields: Fields<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("a Zeek log"));

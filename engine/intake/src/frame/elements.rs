@@ -1,26 +1,25 @@
-//! Arrays that are written on one line, as exports and interfaces give them: each element is a
-//! record, however long the line is.
+//! Scans single-line JSON arrays, as produced by exports and APIs. Each element is a record,
+//! regardless of the line's length.
 
-/// Members that hold the records of a whole document, as cloud services export them.
+/// The members under which cloud exports store a document's records.
 const HOLDERS: [&[u8]; 7] =
     [b"Records", b"records", b"value", b"events", b"results", b"data", b"logs"];
 
-/// Bytes of what may stand before the first element.
+/// The maximum number of bytes before the first element.
 const OPENING: usize = 64;
 
-/// What the beginning of a record says.
+/// The classification of a record's first bytes.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Opening {
-    /// An array begins; so many bytes stand before its first element.
+    /// An array, with the offset of its first element.
     Array(usize),
-    /// Anything else.
     Other,
-    /// More has to be seen.
+    /// More input is needed.
     Open,
 }
 
-/// Whether `bytes` begin with `[{`, or with `{"Records":[{` where `whole` says that nothing of the
-/// source came before.
+/// Checks whether `bytes` start with `[{`, or with a wrapper such as `{"Records":[{` if they are
+/// `at_start` of the source.
 pub(super) fn opening(bytes: &[u8], whole: bool) -> Opening {
     let mut at = 0;
     let mut next = |wanted: &[u8]| -> Option<bool> {
@@ -60,39 +59,40 @@ pub(super) fn opening(bytes: &[u8], whole: bool) -> Opening {
     }
 }
 
-/// How far an element was looked at: bytes come in chunks, and none is looked at twice.
+/// The resumable state of scanning one element, so that no byte is scanned twice.
 #[derive(Debug, Default)]
 pub(super) struct Scan {
     at: usize,
     depth: usize,
     in_text: bool,
     escaped: bool,
-    /// Behind the brace that closes it.
+    /// The offset after the closing brace.
     end: Option<usize>,
-    /// The comma behind it was seen.
+    /// Whether the following comma was seen.
     comma: bool,
 }
 
-/// Where an element ends.
+/// The boundaries of an array element.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Element {
-    /// Behind its closing brace.
+    /// The offset after the closing brace.
     pub(super) end: usize,
-    /// Where what follows its comma begins.
+    /// The offset of the next token after the comma.
     pub(super) next: usize,
-    /// Another element follows.
+    /// Whether another element follows.
     pub(super) more: bool,
-    /// The array ends behind it.
+    /// Whether the array ends after this element.
     pub(super) closes: bool,
 }
 
 impl Scan {
-    /// Bytes that were looked at.
+    /// Returns the number of bytes scanned.
     pub(super) const fn seen(&self) -> usize {
         self.at
     }
 
-    /// Looks on in `bytes`, which begin with the element. With `last` nothing more will come.
+    /// Continues scanning `bytes`, which start with the element. `at_end` means that no more input
+    /// will arrive.
     pub(super) fn find(&mut self, bytes: &[u8], last: bool) -> Option<Element> {
         while self.end.is_none() {
             let byte = *bytes.get(self.at)?;

@@ -1,17 +1,17 @@
-//! Lines of tables as cells, and what stands in them: quotes, encodings, numbers, nothing.
+//! Splits table lines into cells and handles quotes, encodings, number formats and absent values.
 
 use std::borrow::Cow;
 
-/// What separates cells, the likeliest first.
+/// The supported separators, most common first.
 pub(crate) const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 
-/// The bytes `80` to `9f` in Windows-1252, as browsers read them.
+/// The characters for bytes `80` to `9f` in Windows-1252, as browsers decode them.
 const HIGH: [char; 32] = [
     '€', '\u{81}', '‚', 'ƒ', '„', '…', '†', '‡', 'ˆ', '‰', 'Š', '‹', 'Œ', '\u{8d}', 'Ž', '\u{8f}',
     '\u{90}', '‘', '’', '“', '”', '•', '–', '—', '˜', '™', 'š', '›', 'œ', '\u{9d}', 'ž', 'Ÿ',
 ];
 
-/// The text of a line: UTF-8, or Windows-1252 where it is not, which is what spreadsheets write.
+/// Decodes a line as UTF-8, falling back to Windows-1252, which spreadsheets write.
 pub fn text(line: &[u8]) -> Cow<'_, str> {
     let wide = |b: &u8| match b {
         0x80..=0x9f => HIGH[usize::from(b - 0x80)],
@@ -20,8 +20,8 @@ pub fn text(line: &[u8]) -> Cow<'_, str> {
     std::str::from_utf8(line).map_or_else(|_| line.iter().map(wide).collect(), Cow::Borrowed)
 }
 
-/// The cells of a line, without the spaces around them and without quotes. A quote that is not
-/// closed takes the rest of the line: see [`open_quote`].
+/// An iterator over the cells of a line, trimmed and unquoted. An unclosed quote consumes the rest
+/// of the line; see [`has_open_quote`].
 #[derive(Clone, Debug)]
 pub(crate) struct Cells<'a> {
     rest: Option<&'a str>,
@@ -56,12 +56,12 @@ impl<'a> Iterator for Cells<'a> {
     }
 }
 
-/// Whether a quoted cell does not end on its line.
+/// Returns whether a quoted cell is not closed on its line.
 pub(crate) fn open_quote(line: &str) -> bool {
     memchr::memchr_iter(b'"', line.as_bytes()).count() % 2 == 1
 }
 
-/// A cell up to its closing quote, where two quotes are one, and what follows.
+/// Returns a quoted cell's content, with doubled quotes unescaped, and the remaining text.
 fn unquoted(text: &str) -> (Cow<'_, str>, &str) {
     let mut from = 0;
     while let Some(end) = text[from..].find('"').map(|i| from + i) {
@@ -76,8 +76,8 @@ fn unquoted(text: &str) -> (Cow<'_, str>, &str) {
     (text.into(), "")
 }
 
-/// Whether a cell holds nothing: the ways in which spreadsheets, databases and programs write it,
-/// and the numbers that are none.
+/// Returns whether a cell is one of the placeholders that spreadsheets, databases and programs use
+/// for a missing or non-finite value.
 #[inline]
 pub fn absent(cell: &str) -> bool {
     const WORDS: [&str; 14] = [
@@ -98,7 +98,7 @@ pub fn absent(cell: &str) -> bool {
     ];
     match cell.as_bytes() {
         [] | b"-" | b"?" | b"--" => true,
-        // hardly a cell begins like one of the words and is as short
+        // Few real cells are this short and start with one of these bytes.
         [b'(' | b'n' | b'N' | b'#' | b'i' | b'I' | b'-' | b'+' | b'\\', ..] if cell.len() < 10 => {
             WORDS.iter().any(|word| word.eq_ignore_ascii_case(cell))
         }
@@ -106,13 +106,13 @@ pub fn absent(cell: &str) -> bool {
     }
 }
 
-/// A number with the point that programs read: people write a comma where it separates no cells.
+/// Converts a decimal comma to a point, unless the comma is the cell separator.
 pub(crate) fn pointed(cell: &str, separator: u8) -> Cow<'_, str> {
     let digits =
         |t: &str| t.bytes().all(|b| b.is_ascii_digit() || matches!(b, b'-' | b'+' | b'e' | b'E'));
     match cell.split_once(',') {
         Some((whole, part)) if separator != b',' && digits(part) => {
-            // 1.234,5: points part thousands
+            // In `1.234,5`, the points separate thousands.
             let whole = whole.replace('.', "");
             if digits(&whole) { format!("{whole}.{part}").into() } else { cell.into() }
         }
@@ -120,7 +120,8 @@ pub(crate) fn pointed(cell: &str, separator: u8) -> Cow<'_, str> {
     }
 }
 
-/// A whole number without what parts its thousands: a point only where it begins no fraction.
+/// Removes the thousands separators from an integer, or returns `None` if it has none. A point or
+/// comma counts only if it is not the table's decimal mark.
 pub(crate) fn ungrouped(cell: &str, separator: u8) -> Option<String> {
     let part = match cell.chars().find(|c| !c.is_ascii_digit())? {
         '.' if separator == b',' => return None,

@@ -1,23 +1,23 @@
-//! Dates and times as people's programs write them: the day or the month first, one digit or two,
-//! AM and PM, names of months.
+//! Parses dates and times in localized formats: day or month first, one or two digits, AM and PM,
+//! and month names.
 //!
-//! `01/02/2026` is a day in January or in February. Nothing is guessed: who reads a column says
-//! the [`DateOrder`], or is told that it is needed.
+//! `01/02/2026` may be in January or February. The parser never guesses: the caller either passes a
+//! [`DateOrder`] or learns that one is needed.
 
 use crate::time::{civil, fraction, zone};
 use threat::Timestamp;
 
-/// What the numbers of a date begin with.
+/// The order of day and month in a numeric date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum DateOrder {
-    /// The day, as in most countries.
+    /// Day first, as in most countries.
     DayFirst,
-    /// The month, as in the United States.
+    /// Month first, as in the United States.
     MonthFirst,
 }
 
 impl DateOrder {
-    /// By its short name, `dmy` or `mdy`.
+    /// Parses `dmy` or `mdy`.
     pub fn parse(name: &str) -> Option<Self> {
         match name {
             "dmy" => Some(Self::DayFirst),
@@ -27,23 +27,23 @@ impl DateOrder {
     }
 }
 
-/// What a text says of a time.
+/// The result of parsing a date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Moment {
     At(Timestamp),
-    /// Either of two days, by the order.
+    /// The date depends on the unknown date order.
     Either,
 }
 
 const MONTHS: [&str; 12] =
     ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 
-/// Reads a date with or without a time of day; one without an offset is `offset` seconds east of
-/// UTC.
+/// Parses a date with an optional time of day. One without an offset is taken as `offset` seconds
+/// east of UTC.
 pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<Moment> {
     let text = text.trim();
     if let Some(inner) = text.strip_prefix("/Date(").and_then(|t| t.strip_suffix(")/")) {
-        // what follows a sign behind the first place only says where it was written
+        // A sign after the first character starts a zone suffix, which does not affect the instant.
         let end = inner.char_indices().skip(1).find(|(_, c)| matches!(c, '+' | '-'));
         let millis: i64 = inner[..end.map_or(inner.len(), |(i, _)| i)].parse().ok()?;
         return Some(Moment::At(Timestamp::from_micros(millis.checked_mul(1_000)?)));
@@ -61,7 +61,7 @@ pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<
         _ if first.len() == 4 => (first, number(second)?, number(third)?),
         _ => {
             let (a, b) = (number(first)?, number(second)?);
-            // dots are written by those who begin with the day
+            // Locales that use dots put the day first.
             let order = if mark == '.' { Some(DateOrder::DayFirst) } else { order };
             match order.or(telling(a, b)) {
                 Some(DateOrder::DayFirst) => (third, b, a),
@@ -78,8 +78,8 @@ pub(crate) fn read(text: &str, offset: i32, order: Option<DateOrder>) -> Option<
     clock(date, rest, offset).map(Moment::At)
 }
 
-/// A date in one piece: `20261214`, with `0900` or `090000` behind it. As seconds since 1970 such
-/// numbers would be of that year, and as milliseconds of another millennium.
+/// Parses a compact date such as `20261214`, optionally followed by `0900` or `090000`. Such
+/// numbers are implausible as epoch times.
 pub(crate) fn compact(text: &str, offset: i32) -> Option<Timestamp> {
     let digits = text.bytes().all(|b| b.is_ascii_digit());
     if !matches!(text.len(), 8 | 12 | 14)
@@ -93,7 +93,7 @@ pub(crate) fn compact(text: &str, offset: i32) -> Option<Timestamp> {
     civil(text[..4].parse().ok()?, two(4)?, two(6)?, clock, 0, offset)
 }
 
-/// The order that the first two numbers of a date tell.
+/// Infers the date order from a number that is too large to be a month.
 fn telling(first: i16, second: i16) -> Option<DateOrder> {
     match (first > 12, second > 12) {
         (true, _) => Some(DateOrder::DayFirst),
@@ -102,13 +102,13 @@ fn telling(first: i16, second: i16) -> Option<DateOrder> {
     }
 }
 
-/// What a text tells of the order of all dates of its column.
+/// The evidence that one value gives about its column's date order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Tells {
     Order(DateOrder),
-    /// It could be either.
+    /// The value is valid in both orders.
     Either,
-    /// It is written so that it needs none, or is no date.
+    /// The value needs no order, or is not a date.
     None,
 }
 
@@ -126,26 +126,26 @@ pub(crate) fn tells(text: &str) -> Tells {
     }
 }
 
-/// The letters or digits that a text begins with, and the rest.
+/// Splits off the leading run of letters or digits.
 fn part(text: &str) -> (&str, &str) {
     let digits = text.starts_with(|c: char| c.is_ascii_digit());
     let of = |c: char| if digits { c.is_ascii_digit() } else { c.is_ascii_alphabetic() };
     text.split_at(text.find(|c| !of(c)).unwrap_or(text.len()))
 }
 
-/// What separates two parts of a date, and what follows it.
+/// Returns the separator at the start of `text`, and the text after it.
 fn after(text: &str) -> (char, &str) {
     let rest = text.trim_start_matches(['/', '-', '.', ',', ' ']);
     (text.chars().next().filter(|_| rest.len() < text.len()).unwrap_or(' '), rest)
 }
 
-/// The number of a month by its name or the beginning of it.
+/// Returns the number of a month from its full or abbreviated name.
 fn month(text: &str) -> Option<i16> {
     let short = text.get(..3)?;
     MONTHS.iter().position(|m| m.eq_ignore_ascii_case(short)).map(|i| i as i16 + 1)
 }
 
-/// The time of a day from what follows the date; nothing is midnight.
+/// Parses the time of day that follows a date. An empty string is midnight.
 fn clock((year, month, day): (i16, i8, i8), text: &str, offset: i32) -> Option<Timestamp> {
     let text = text.trim_start_matches(['T', 't', ':', ',', '@']).trim_start_matches(['@', ' ']);
     if text.is_empty() {

@@ -1,4 +1,4 @@
-//! The header of a log that is a table: what each column fills, found once for all rows.
+//! The header of a tabular log, which maps each column to an event field once for all rows.
 
 use super::names::{Meaning, is_cicflowmeter, meaning, plain};
 use super::{DateOrder, Table};
@@ -7,30 +7,31 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use threat::Text;
 
-/// Bytes of a column's name: more is no name.
+/// The maximum size of a column name. A longer cell is not a name.
 const NAME_BYTES: usize = 64;
 
-/// What stands behind the names in a checkpoint once the order of dates needs no more looking for.
-/// No name begins like this.
+/// Markers appended to the column names in a checkpoint once the date order is resolved. No real
+/// name starts with NUL.
 const SETTLED: [(Option<DateOrder>, &str); 3] =
     [(None, "\0"), (Some(DateOrder::DayFirst), "\0dmy"), (Some(DateOrder::MonthFirst), "\0mdy")];
 
-/// The header of the table being read.
+/// The header of the current table.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "(u8, Vec<Text>)", into = "(u8, Vec<Text>)")]
 pub(crate) struct Header {
     pub(crate) table: Table,
-    /// What the columns fill, one for each name.
+    /// The kind of each column.
     pub(crate) columns: Vec<Meaning>,
-    /// It has both sides of connections.
+    /// Whether the rows are connections with both endpoints.
     pub(crate) flows: bool,
-    /// NetFlow: a record tells of one direction, and of the other only where it has counts of it.
+    /// Whether the table is NetFlow, whose records describe one direction unless they have counts
+    /// for the other.
     pub(crate) netflow: bool,
-    /// Columns that stand in where a better one of their meaning is empty.
+    /// Columns to use if a better column for the same slot is empty.
     pub(crate) spare: Vec<(usize, Place)>,
-    /// A column of days beside one of times of day.
+    /// The date column, if the time of day is in a separate column.
     pub(crate) day: Option<usize>,
-    /// The order of dates needs no more looking for.
+    /// Whether the date order is resolved.
     settled: bool,
 }
 
@@ -52,7 +53,7 @@ impl From<Header> for (u8, Vec<Text>) {
     }
 }
 
-/// The best column of each meaning.
+/// The best column of each kind, as `(kind, rank, column)`.
 struct Best(Vec<(Meaning, usize, usize)>);
 
 impl Best {
@@ -81,7 +82,8 @@ impl Best {
         self.column(Meaning::Of(place)).is_some()
     }
 
-    /// Whether a place is one of events of any kind; a port is one beside its host.
+    /// Returns whether `slot` applies to events of any class. A port applies only if its host is
+    /// present.
     fn is_of_any(&self, place: Place) -> bool {
         match place {
             Place::SrcPort => self.has(Place::SrcHost),
@@ -98,7 +100,7 @@ impl Best {
         }
     }
 
-    /// Both sides, and something that only connections have.
+    /// Returns whether the table has both endpoints and a connection-specific column.
     fn is_flows(&self) -> bool {
         let of_connections = |(meaning, ..): &(Meaning, usize, usize)| match meaning {
             Meaning::Of(place) => matches!(
@@ -151,28 +153,28 @@ impl Header {
         Self { table, columns, flows, netflow, spare, day, settled: false }
     }
 
-    /// The header that a line of a log is, if it is one: names, of which one says when.
+    /// Parses `line` as a header, which must consist of names and include a time column.
     pub(crate) fn of_line(line: &str) -> Option<Self> {
         let table = named(line, |names, best| {
-            // a table of connections is known by its columns, of which some tools repeat one
+            // Some tools repeat a column, so allow duplicates in a recognized flow table.
             let distinct = || names.iter().collect::<BTreeSet<_>>().len() == names.len();
             best.has(Place::Time) && (best.is_flows() || distinct())
         })?;
         Some(Self::of(table))
     }
 
-    /// Whether a line would be the header of a table of connections, did it say when they were.
+    /// Returns whether `line` would be a flow table's header if it had a time column.
     pub(crate) fn lacks_time(line: &str) -> bool {
         named(line, |_, best| best.is_flows() && !best.has(Place::Time)).is_some()
     }
 
-    /// What follows this table when it has ended: no row of it is known.
+    /// Returns the header that applies after this table has ended, which matches no rows.
     pub(crate) fn ended(&self) -> Self {
         Self::of(Table { names: Vec::new(), ..self.table.clone() })
     }
 
-    /// Finds out the order of dates: as `said`, as the exporter writes them, or as the rows ahead
-    /// tell. False when more has to be seen.
+    /// Resolves the date order from `explicit`, the exporter's convention, or the upcoming rows.
+    /// Returns `false` if more input is needed.
     pub(crate) fn settle(&mut self, ahead: &[u8], whole: bool, said: Option<DateOrder>) -> bool {
         self.table.order = said.or(self.table.order);
         let time = self.columns.iter().position(|m| *m == Meaning::Of(Place::Time));
@@ -186,7 +188,7 @@ impl Header {
     }
 }
 
-/// The table of a line that holds nothing but names, if they fit.
+/// Parses a line that consists only of names that satisfy `is_header`.
 fn named(line: &str, fits: impl Fn(&[Text], &Best) -> bool) -> Option<Table> {
     if line.starts_with(['{', '[', '<', '#']) {
         return None;

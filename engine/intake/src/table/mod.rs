@@ -1,8 +1,8 @@
-//! Tables as people bring them: found by their first lines, not by their names.
+//! Delimited tables in any common dialect, detected from their first lines rather than their file
+//! names.
 //!
-//! A [`Table`] knows how cells are separated, what the columns are called and in which order dates
-//! are written. Logs, tables to evaluate and series to forecast are all read through it, so that
-//! what one command understands the others do.
+//! A [`Table`] holds the separator, the column names and the date order. Logs, evaluation data and
+//! forecast series are all read through it, so every command accepts the same files.
 
 mod cells;
 mod dates;
@@ -23,28 +23,28 @@ use std::borrow::Cow;
 use std::collections::BTreeSet;
 use threat::{Text, Timestamp};
 
-/// Columns that a header may name.
+/// The maximum number of columns in a header.
 const COLUMNS: usize = 4_096;
 
-/// Bytes of rows in which a date is looked for that tells day from month: some thousand rows. Until
-/// they are there a log whose dates could be either waits.
+/// The number of bytes searched for a date that disambiguates day and month, a few thousand rows. A
+/// log with ambiguous dates waits until this much is available.
 pub const AHEAD: usize = 256 << 10;
 
-/// What a column is, for who learns from tables.
+/// The role of a column when training on a table.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
-    /// When.
+    /// The event time.
     Time,
-    /// About whom: a source host or an account.
+    /// The subject of the row: a source host or an account.
     Entity,
-    /// What names one thing: another address, a client's port, an id, the number of a row.
+    /// An identifier, such as a destination address, client port, ID or row number.
     Identifier,
-    /// What was found out about the row by others.
+    /// The ground truth.
     Label,
 }
 
-/// The role of a column of that name, and how good a name for it this is: the lower the better.
-/// `None` for what may tell something of the row itself.
+/// Returns the role of a column and the rank of its name, where lower is better. Returns `None` for
+/// a column that may be a feature.
 pub fn role(name: &str) -> Option<(Role, usize)> {
     use crate::zeek_places::Place;
     let (meaning, rank) = meaning(name)?;
@@ -60,18 +60,18 @@ pub fn role(name: &str) -> Option<(Role, usize)> {
     Some((role, rank))
 }
 
-/// How a table is written.
+/// The dialect and columns of a table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Table {
     pub(crate) separator: u8,
     pub(crate) names: Vec<Text>,
-    /// Of dates that could be either; `None` where none has told yet.
+    /// The order of ambiguous dates, or `None` if not yet known.
     pub(crate) order: Option<DateOrder>,
 }
 
 impl Table {
-    /// The table whose header this line is: `fits` says of names whether they are a header. The
-    /// separator is that which makes most of it.
+    /// Parses `line` as a header whose names satisfy `is_header`. Separators are tried from most to
+    /// least frequent.
     pub(crate) fn of(line: &str, fits: impl Fn(&[Text]) -> bool) -> Option<Self> {
         if open_quote(line) {
             return None;
@@ -82,11 +82,11 @@ impl Table {
         separators.into_iter().take_while(|(count, _)| (1..COLUMNS).contains(count)).find_map(
             |(_, separator)| {
                 let mut names: Vec<Text> = Cells::of(line, separator).map(Text::from).collect();
-                // a separator at the end of each line separates nothing
+                // A trailing separator does not start a column.
                 while names.last().is_some_and(Text::is_empty) {
                     names.pop();
                 }
-                // programs that number their rows give that column no name
+                // Programs that number their rows leave that column unnamed.
                 if let Some(first) = names.first_mut().filter(|n| n.is_empty()) {
                     *first = "row".into();
                 }
@@ -98,11 +98,12 @@ impl Table {
         )
     }
 
-    /// Finds the table in the beginning of a file by columns that it must have, and the place of
-    /// its first row: titles, blank lines and what Excel writes of separators may come before.
+    /// Finds a header with the `required` columns in `prefix`, and returns the table and the offset
+    /// of its first row. Titles, blank lines and Excel's `sep=` line may precede the header.
     ///
     /// # Errors
-    /// [`Error::Columns`]: the first line that could be a header, with the name that it lacks.
+    /// Returns [`Error::Column`] with a column missing from the widest candidate header, or
+    /// [`Error::Header`] if there is no candidate.
     pub fn find(beginning: &[u8], wanted: &[&str]) -> Result<(Self, usize), Error> {
         let mut at = 0;
         let mut nearest: Option<(usize, Error)> = None;
@@ -125,21 +126,19 @@ impl Table {
         Err(nearest.map_or(Error::Header("no line has two columns"), |(_, error)| error))
     }
 
-    /// What the columns are called.
     pub fn names(&self) -> &[Text] {
         &self.names
     }
 
-    /// The place of a column, whichever way its name is written.
+    /// Returns the index of a column, ignoring case and punctuation if there is no exact match.
     pub fn column(&self, name: &str) -> Option<usize> {
         place(&self.names, name)
     }
 
-    /// The cells of a row, as many as there are columns; `None` for lines that hold none: blank
-    /// ones, and those that name units.
+    /// Splits a row into one cell per column. Returns `None` for blank lines and lines of units.
     ///
     /// # Errors
-    /// [`Error::Quote`], [`Error::Columns`].
+    /// Returns [`Error::Quote`] or [`Error::Columns`] if the row is malformed.
     pub fn row<'a>(&self, line: &'a str) -> Result<Option<Vec<Cow<'a, str>>>, Error> {
         if open_quote(line) {
             return Err(Error::Quote);
@@ -160,10 +159,10 @@ impl Table {
         Ok((!cells.iter().all(|c| says_nothing(c))).then_some(cells))
     }
 
-    /// A number; `None` for an absent one.
+    /// Parses a number, or returns `None` for an absent value.
     ///
     /// # Errors
-    /// [`Error::Number`].
+    /// Returns [`Error::Number`] if the cell is not a finite number.
     pub fn number(&self, cell: &str) -> Result<Option<f64>, Error> {
         if absent(cell) {
             return Ok(None);
@@ -172,20 +171,21 @@ impl Table {
         number.map(Some).ok_or_else(|| Error::Number(shown(cell)))
     }
 
-    /// A number as programs write it.
+    /// Converts a decimal comma to a decimal point.
     pub(crate) fn pointed<'a>(&self, cell: &'a str) -> Cow<'a, str> {
         if cell.contains(',') { pointed(cell, self.separator) } else { cell.into() }
     }
 
-    /// A whole number as programs write it.
+    /// Removes the thousands separators from an integer.
     pub(crate) fn whole<'a>(&self, cell: &'a str) -> Cow<'a, str> {
         ungrouped(cell, self.separator).map_or_else(|| self.pointed(cell), Cow::Owned)
     }
 
-    /// A time; one without an offset is `offset` seconds east of UTC.
+    /// Parses a time. One without an offset is taken as `offset` seconds east of UTC.
     ///
     /// # Errors
-    /// [`Error::Time`], and [`Error::DateOrder`] where it could be either of two days.
+    /// Returns [`Error::Time`] if the time is invalid, and [`Error::DateOrder`] if its day and
+    /// month are ambiguous.
     pub fn time(&self, cell: &str, offset: i32) -> Result<Timestamp, Error> {
         let usual = || crate::time::usual(&self.pointed(cell), offset);
         if let Some(time) = compact(cell, offset).or_else(usual) {
@@ -198,15 +198,16 @@ impl Table {
         }
     }
 
-    /// Looks in the first rows for a date that tells the order of all, up to [`AHEAD`] bytes.
-    /// False when more rows have to be seen: those that are there could be either, and are not the
-    /// `whole` table.
+    /// Infers the date order from up to [`DATE_LOOKAHEAD_BYTES`] of `rows`.
+    ///
+    /// Returns `false` if more input is needed: all dates so far are ambiguous and `at_end` is not
+    /// set.
     pub fn order_dates(&mut self, column: usize, rows: &[u8], whole: bool) -> bool {
         let seen = &rows[..rows.len().min(AHEAD)];
         for line in seen.split_inclusive(|b| *b == b'\n').filter(|l| whole || l.ends_with(b"\n")) {
             let text = self::line(line);
             let cell = Cells::of(&text, self.separator).nth(column).unwrap_or_default();
-            // a missing time and the name of a unit tell nothing
+            // Skip missing times and unit names.
             if !cell.contains(|c: char| c.is_ascii_digit()) {
                 continue;
             }
@@ -221,15 +222,15 @@ impl Table {
     }
 }
 
-/// The text of a line without its end.
+/// Decodes a line and strips its terminator.
 pub fn line(bytes: &[u8]) -> Cow<'_, str> {
     text(line_of(bytes))
 }
 
-/// Lines among which a header is looked for: titles and notes take a few.
+/// The number of lines searched for a header, because titles and notes may precede it.
 const HEADER_LINES: usize = 32;
 
-/// Whether a cell has no value: an empty one, and a unit below the name of a column.
+/// Returns whether a cell is empty or only a unit, as in a row below the header.
 #[inline]
 fn says_nothing(cell: &str) -> bool {
     const UNITS: [&str; 12] =
@@ -241,7 +242,7 @@ fn says_nothing(cell: &str) -> bool {
     }
 }
 
-/// Gives a name to each column: exporters repeat some, and leave some out.
+/// Makes column names unique and non-empty, because exporters repeat some and omit others.
 fn distinct(mut names: Vec<Text>) -> Vec<Text> {
     let mut seen = BTreeSet::new();
     for (place, name) in names.iter_mut().enumerate() {
@@ -259,14 +260,14 @@ fn distinct(mut names: Vec<Text>) -> Vec<Text> {
     names
 }
 
-/// A line without its end, and without the mark before the first.
+/// Strips the line terminator and any byte order mark.
 fn line_of(line: &[u8]) -> &[u8] {
     let line = line.strip_suffix(b"\n").unwrap_or(line);
     let line = line.strip_suffix(b"\r").unwrap_or(line);
     line.strip_prefix(b"\xef\xbb\xbf").unwrap_or(line)
 }
 
-/// The place of a name: as it is written, else but for the ways in which people write it.
+/// Returns the index of `name`, by exact match or else by a unique normalized match.
 fn place(names: &[Text], name: &str) -> Option<usize> {
     let plainly = || {
         let wanted = plain(name);

@@ -1,34 +1,34 @@
-//! What the columns of tables mean, by the names that exporters and people give them.
+//! Maps the column names used by exporters and users to their meaning.
 //!
-//! Names are compared by their letters and digits alone: `Src IP`, `src_ip` and `SRC-IP` are one.
+//! Names are compared by letters and digits only, so `Src IP`, `src_ip` and `SRC-IP` are equal.
 
 use crate::zeek_places::Place;
 use std::sync::OnceLock;
 use threat::Text;
 
-/// What a column says.
+/// The meaning of a column.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Meaning {
-    /// What fills a place of an event.
+    /// The column fills an event slot directly.
     Of(Place),
     /// The time of the last packet.
     End,
-    /// Time from the first packet to the last, in so many parts of a second.
+    /// The time from the first packet to the last, with the number of units per second.
     Duration(u32),
-    /// Bytes with headers: from the source, or both ways, by who writes the table.
+    /// Bytes including headers, from the source or in both directions depending on the exporter.
     Bytes,
     Packets,
-    /// Bytes with headers both ways.
+    /// Bytes including headers, in both directions.
     AllBytes,
     /// TCP flags, as letters or as a number.
     Flags,
-    /// What a firewall did.
+    /// The firewall action.
     Action,
-    /// The number of a row.
+    /// The row number.
     Row,
 }
 
-/// Names by meaning; of several in one table the first here is the best.
+/// The column names of each kind, best first.
 #[rustfmt::skip]
 const NAMES: &[(Meaning, &[&str])] = &[
     (Meaning::Of(Place::Time), &[
@@ -119,16 +119,16 @@ const NAMES: &[(Meaning, &[&str])] = &[
     (Meaning::Row, &["row", "rownumber", "rowid", "id", "index", "no", "nr"]),
 ];
 
-/// Bytes of the longest of [`NAMES`], and some: a longer name is none of them.
+/// An upper bound on the length of any name in [`NAMES`].
 const LONGEST: usize = 64;
 
-/// A name without what people write in different ways.
+/// Lowercases `name` and removes everything except letters, digits and `@`.
 pub(crate) fn plain(name: &str) -> Text {
     let kept = |c: &char| c.is_alphanumeric() || *c == '@';
     name.chars().filter(kept).flat_map(char::to_lowercase).collect()
 }
 
-/// What a column of that name means, and how good a name for it this is: the lower the better.
+/// Returns the kind of a column and the rank of its name, where lower is better.
 pub(crate) fn meaning(name: &str) -> Option<(Meaning, usize)> {
     static SORTED: OnceLock<Vec<(&str, (Meaning, usize))>> = OnceLock::new();
     let sorted = SORTED.get_or_init(|| {
@@ -144,13 +144,13 @@ pub(crate) fn meaning(name: &str) -> Option<(Meaning, usize)> {
         return None;
     }
     let name = plain(name);
-    // Google's flow logs lie in their payload
+    // Google Cloud flow logs nest their fields in `jsonPayload`.
     let name = name.strip_prefix("jsonpayload").unwrap_or(&name);
     let place = sorted.binary_search_by_key(&name, |(name, _)| name).ok()?;
     Some(sorted[place].1)
 }
 
-/// Whether these are the columns of CICFlowMeter, which writes the day first and durations in
+/// Returns whether the columns are from CICFlowMeter, which writes the day first and durations in
 /// microseconds.
 pub(crate) fn is_cicflowmeter(names: &[Text]) -> bool {
     let any = |wanted: &[&str]| names.iter().any(|n| wanted.contains(&plain(n).as_str()));

@@ -1,8 +1,8 @@
-//! How a connection went, worked out from what a table tells of it: words of other tools, TCP
-//! flags, packets and bytes each way.
+//! Infers a connection's state from a table row: the state names of other tools, TCP flags, and
+//! packet and byte counts.
 //!
-//! Only what is sure: the rest stays `OTH`, which is no failed attempt. Exporters of NetFlow write
-//! a record for each direction, so that a missing answer says nothing there.
+//! Uncertain cases stay `OTH`, which does not count as a failed attempt. NetFlow exporters write
+//! one record per direction, so a missing response means nothing there.
 
 use threat::event::{ConnState, Flow, Protocol};
 
@@ -11,14 +11,15 @@ const SYN: u8 = 2;
 const RST: u8 = 4;
 const ACK: u8 = 16;
 
-/// Bytes that a packet without data is padded with: some exporters take them for payload.
+/// The padding bytes of a packet without data, which some exporters count as payload.
 const PADDING: u64 = 6;
-/// Headers without options, which no SYN of a real stack has, but each RST.
+/// The size of IP and TCP headers without options. Every RST has this size, but no SYN from a real
+/// stack does.
 const BARE: u64 = 40;
-/// Headers of IPv6 with TCP options: a packet without data has no more.
+/// The size of IPv6 and TCP headers with options, the upper bound for a packet without data.
 const HEADERS: u64 = 80;
 
-/// A state by the words of Zeek, Argus and connection tracking.
+/// Parses a state name from Zeek, Argus or conntrack.
 pub(crate) fn named(text: &str) -> Option<ConnState> {
     use ConnState::{OTH, REJ, S0, S1, SF};
     if let Some(state) = ConnState::parse(text) {
@@ -34,7 +35,7 @@ pub(crate) fn named(text: &str) -> Option<ConnState> {
     })
 }
 
-/// Argus writes the flags of each side: `S_RA` is a SYN that got a reset.
+/// Parses the per-side flags of Argus. For example, `S_RA` is a SYN answered by a reset.
 fn argus((source, target): (&str, &str)) -> Option<ConnState> {
     let known = |side: &str| side.bytes().all(|b| b"FSRPAUEC".contains(&b));
     if !known(source) || !known(target) {
@@ -57,14 +58,15 @@ fn argus((source, target): (&str, &str)) -> Option<ConnState> {
     })
 }
 
-/// Whether a firewall kept the connection from coming about.
+/// Returns whether a firewall action blocked the connection.
 pub(crate) fn refused(action: &str) -> bool {
     const WORDS: [&str; 9] =
         ["deny", "denied", "drop", "dropped", "reject", "rejected", "block", "blocked", "refused"];
     WORDS.iter().any(|word| word.eq_ignore_ascii_case(action))
 }
 
-/// TCP flags as a number, as `0x12`, or as letters among dots (`...AP.SF`).
+/// Parses TCP flags given as a decimal number, as hex (`0x12`), or as letters and dots
+/// (`...AP.SF`).
 pub(crate) fn flags(text: &str) -> Option<u8> {
     let number = match text.strip_prefix("0x") {
         Some(hex) => u16::from_str_radix(hex, 16).ok(),
@@ -81,7 +83,7 @@ pub(crate) fn flags(text: &str) -> Option<u8> {
     number.map_or_else(|| text.bytes().try_fold(0, letter), |n| Some(n as u8))
 }
 
-/// The state by packets and bytes each way, and by the flags that the source sent.
+/// Infers the state from the packet and byte counts and the flags that the source sent.
 pub(crate) fn of(flow: &Flow, flags: Option<u8>) -> ConnState {
     let (sent, answered) = (flow.orig_packets, flow.resp_packets);
     if flow.protocol == Protocol::Udp {
@@ -97,7 +99,7 @@ pub(crate) fn of(flow: &Flow, flags: Option<u8>) -> ConnState {
     let sent_data = data(sent, flow.orig_bytes, flow.orig_ip_bytes);
     let got_data = data(answered, flow.resp_bytes, flow.resp_ip_bytes);
     let got = answered.is_some_and(|n| n > 0);
-    // a handshake takes two packets of the source, the second with an ACK
+    // A completed handshake takes two packets from the source, the second with an ACK.
     let attempt = match flags {
         Some(f) => f & SYN != 0 && (f & ACK == 0 || (sent == Some(1) && got)),
         None if answered.is_some() => sent == Some(1) || answered == Some(0),
@@ -111,13 +113,13 @@ pub(crate) fn of(flow: &Flow, flags: Option<u8>) -> ConnState {
         Some(f) if f & RST != 0 => ConnState::RSTO,
         Some(f) if f & FIN != 0 => ConnState::SF,
         Some(_) => ConnState::S1,
-        // what was said both ways was a conversation
+        // Data in both directions implies an established connection.
         None if sent_data == Some(true) && got_data == Some(true) => ConnState::SF,
         None => ConnState::OTH,
     }
 }
 
-/// Whether a side sent more than headers; `None` where that is not told.
+/// Returns whether a side sent payload, or `None` if that is unknown.
 fn data(packets: Option<u64>, payload: Option<u64>, wire: Option<u64>) -> Option<bool> {
     match (packets, payload, wire) {
         (Some(0), ..) => Some(false),
@@ -154,7 +156,7 @@ mod tests {
             (two(3, 180), two(0, 0), None, ConnState::S0),
             (two(3, 180), none, Some("......S."), ConnState::S0),
             (two(1, 60), none, None, ConnState::S0),
-            // a reset or a SYN with ACK, seen by itself, is an answer and no attempt
+            // A lone RST or SYN-ACK is a response, not an attempt.
             (two(1, 40), none, None, ConnState::OTH),
             (two(1, 40), none, Some("...A.R.."), ConnState::OTH),
             (two(1, 60), none, Some("...A..S."), ConnState::S1),

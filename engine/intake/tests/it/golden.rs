@@ -1,6 +1,6 @@
-//! Each `golden/NAME.input` gives exactly `golden/NAME.expected.json`: events, quarantine and
-//! counts. `UPDATE_GOLDEN=1` rewrites the expected files; read the difference before committing
-//! it.
+//! Checks that each `golden/NAME.input` yields exactly the events, quarantine and counts in
+//! `golden/NAME.expected.json`. `UPDATE_GOLDEN=1` rewrites the expected files; review the diff
+//! before committing.
 
 use intake::{Decoder, Format, Options};
 use serde_json::{Value, json};

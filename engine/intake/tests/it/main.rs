@@ -1,4 +1,4 @@
-//! Bytes to events through the decoder: golden files, laws, times, and real logs.
+//! Integration tests of the decoder: golden files, properties, timestamps and real logs.
 
 #![allow(
     missing_docs,
@@ -16,7 +16,7 @@ mod tables;
 mod times;
 mod wrappers;
 
-/// For properties whose inputs are the same in each run.
+/// Returns a proptest configuration with a fixed seed.
 fn seeded() -> proptest::test_runner::Config {
     proptest::test_runner::Config {
         cases: 96,

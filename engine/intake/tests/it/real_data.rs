@@ -1,5 +1,5 @@
-//! Everything real that lies in the shared data folder is read, its counts balance, and only what
-//! is truly malformed is set aside. Skips with a word where the folder is absent.
+//! Parses the real logs in the shared data directory and checks that counts balance and only
+//! malformed records are quarantined. Skipped if the directory is absent.
 
 use intake::{Decoder, Format, Options, emit};
 use std::collections::BTreeMap;
@@ -57,15 +57,15 @@ fn decode(bytes: &[u8]) -> (Decoder, Vec<Event>) {
     (decoder, events)
 }
 
-/// Records known to be malformed, by file name, with a part of their reason.
+/// The known malformed records: file name, count and a substring of the reason.
 const MALFORMED: [(&str, u64, &str); 5] = [
-    // two ports 93145, the second in a line that is cut as well
+    // Port 93145 occurs twice, the second time in a truncated line.
     ("truncated/conn_json.log", 1, "port 93145"),
     ("truncated/conn_json.log", 1, "not JSON"),
-    // each is cut in its last line, one of them has lost its header too
+    // Both are truncated in the last line, and one also lacks its header.
     ("truncated/conn.log", 1, "9 columns where the header names 21"),
     ("truncated/conn_top.log", 1, "Zeek row of 9 columns"),
-    // a row that lacks the value of a column in the middle
+    // A row lacks a value in a middle column.
     ("has_unknown_field/http.log", 1, "29 columns where the header names 30"),
 ];
 
@@ -104,7 +104,7 @@ fn captures_and_logs_are_read_and_only_malformed_records_are_set_aside() {
             let found: u64 = reasons.iter().filter(|r| r.0.contains(reason)).map(|r| r.1).sum();
             assert_eq!(found, n, "{name}: {reason}");
         }
-        // what is written as OCSF is read back equal: a sample, since there are many
+        // Check the OCSF round trip on a sample.
         for event in events.iter().step_by(41) {
             let (_, mut back) = decode(emit(event).to_string().as_bytes());
             assert_eq!(back.len(), 1, "{name}: {event:?}");
@@ -169,7 +169,7 @@ fn logins_of_real_syslog_are_found_as_often_as_their_words_stand_there() {
     let others = lines("authentication failure") + lines("Invalid user")
         - lines("Too many authentication failures");
     assert_eq!(told.len(), success + lines("Failed password") + lines("Failed none") + others);
-    // every failure but none has an address, and every generic record of a peer as well
+    // Every failure has a source address, as does every generic disconnect record.
     assert!(told.iter().all(|(e, a)| a.outcome == Outcome::Success || e.src.is_some()));
     let disconnects = events.iter().filter(|e| e.class() == EventClass::Generic && e.src.is_some());
     assert!(disconnects.count() >= lines("Received disconnect"));

@@ -1,4 +1,4 @@
-//! Tables as people bring them give the events that their plain form gives, or say why not.
+//! Tests that every table dialect yields the same events as the plain form, or a clear error.
 
 use intake::{Checkpoint, DateOrder, Decoder, Options};
 use proptest::prelude::*;
@@ -18,7 +18,7 @@ fn decode(input: &[u8], options: Options) -> (Vec<Event>, Decoder) {
     (events, decoder)
 }
 
-/// The events, when every line was understood.
+/// Returns the events of `input`, asserting that nothing was quarantined.
 fn events(input: &str) -> Vec<Event> {
     let (events, decoder) = decode(input.as_bytes(), Options::default());
     assert_eq!(decoder.counts().quarantined, 0, "{input}\n{:?}", decoder.quarantine());
@@ -72,7 +72,7 @@ fn what_spreadsheets_make_of_a_table_is_the_same_table() {
         PLAIN.replace("ts,id.orig_h", "TS,Id Orig-H"),
         format!("\u{feff}Flows of Monday,,,,,,,\n,,,,,,,\n{PLAIN},,,,,,,\n"),
         PLAIN.replace("state\n", "state\n[s],,,,,,s,\n"),
-        // rows that are numbered, as pandas writes them
+        // A row index column, as pandas writes it.
         format!(",{}", PLAIN.replace('\n', "\n7,").trim_end_matches("7,")),
     ] {
         assert_eq!(shown(&events(&written)), shown(&plain), "{written}");
@@ -92,7 +92,7 @@ fn exports_of_flow_tools_become_flows() {
          Summary\nflows,bytes,packets,avg_bps,avg_pps,avg_bpp\n3,348,5,4000,1,69\n",
     );
     let states: Vec<ConnState> = nfdump.iter().map(|e| flow(e).state).collect();
-    // that a record of one direction has no answer says nothing
+    // A unidirectional record without a response is not a failed attempt.
     assert_eq!(states, [ConnState::S0, ConnState::OTH, ConnState::OTH]);
     assert_eq!((flow(&nfdump[0]).orig_ip_bytes, flow(&nfdump[0]).resp_ip_bytes), (Some(180), None));
 
@@ -228,7 +228,7 @@ fn labels_behind_spaces_are_labels() {
     assert_eq!(labels(log("   ")), wanted);
 }
 
-/// A time of that day, in each way that says which it is.
+/// Formats a time on 2026-12-14 in one of the unambiguous styles.
 fn written(way: usize, [hour, minute, second, millis]: [i64; 4]) -> String {
     let epoch = (NINE - 9 * 3_600 + hour * 3_600 + minute * 60 + second) * 1_000 + millis;
     let clock = format!("{minute:02}:{second:02}.{millis:03}");
@@ -244,7 +244,7 @@ fn written(way: usize, [hour, minute, second, millis]: [i64; 4]) -> String {
     }
 }
 
-/// What a program or a person makes of a table.
+/// Serializes a table in the given dialect.
 fn saved(rows: &[Vec<String>], way: [usize; 5]) -> String {
     let [separator, quotes, ends, mark, names] = way;
     let separator = [",", ";", "\t", "|"][separator];

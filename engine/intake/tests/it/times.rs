@@ -1,11 +1,11 @@
-//! Event times where the record's own words mislead: Suricata flows that were flushed or replayed,
-//! and syslog dates without a year.
+//! Tests of records with misleading times: flushed or replayed Suricata flows, and syslog dates
+//! without a year.
 
 use intake::{Decoder, Options};
 use threat::limits::BATCH_SPAN_SECS;
 use threat::{SourceId, Timestamp};
 
-/// Seconds since the epoch of all events.
+/// Returns the epoch seconds of all events.
 fn times(input: &str, options: Options) -> Vec<i64> {
     let mut decoder = Decoder::new(SourceId(1), options);
     decoder.push(input.as_bytes());
@@ -17,7 +17,7 @@ fn times(input: &str, options: Options) -> Vec<i64> {
     times
 }
 
-/// A flow that was logged at a second of the epoch's first minute and lasted up to another one.
+/// Returns an EVE flow with the given log and end times, in seconds after the epoch.
 fn flow(logged: u32, ended: u32, reason: &str) -> String {
     format!(
         "{{\"timestamp\":\"1970-01-01T00:00:{logged:02}+0000\",\"flow_id\":1,\
@@ -60,7 +60,7 @@ fn a_leap_day_is_of_the_year_that_has_it() {
 #[test]
 fn a_batch_of_a_quiet_log_spans_seconds_and_loses_nothing() {
     let line = |t: u32| format!("{{\"ts\":{t}.5,\"uid\":\"C{t}\",\"_path\":\"weird\"}}\n");
-    // Ten at once, one a quarter of an hour for a while, one that comes late, and two at the end.
+    // Ten events at once, one every 15 minutes, one late event, and two at the end.
     let seconds: Vec<u32> =
         [vec![100; 10], (1..9).map(|i| i * 900).collect(), vec![30], vec![8_000, 8_001]].concat();
     let input: String = seconds.iter().map(|&t| line(t)).collect();

@@ -1,5 +1,5 @@
-//! A record gives the same event whatever containers, shippers, journals, relays and exports have
-//! put around it.
+//! Tests that a record yields the same event inside any envelope added by containers, shippers,
+//! journals, relays or exports.
 
 use intake::{Decoder, Format, Options};
 use proptest::prelude::*;
@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use threat::event::{Authentication, Body, Outcome};
 use threat::{Event, Host, SourceId};
 
-/// All events of a log, and why records were set aside.
+/// Returns the events of `log` and the reasons for any quarantined records.
 fn read(log: &str) -> (Vec<Event>, Vec<String>) {
     let options = Options { reference_year: 2026, ..Options::default() };
     let mut decoder = Decoder::new(SourceId(0), options);
@@ -20,7 +20,7 @@ fn read(log: &str) -> (Vec<Event>, Vec<String>) {
     (all, decoder.quarantine().kept.iter().map(|q| q.reason.to_string()).collect())
 }
 
-/// What of an event must not depend on what was around its record.
+/// Returns the fields of an event that must not depend on its envelope.
 fn told(event: &Event) -> impl PartialEq + std::fmt::Debug + use<> {
     let Event { time, origin, src, dst, user, body, .. } = event.clone();
     (time, origin, src, dst, user, body)
@@ -29,7 +29,7 @@ fn told(event: &Event) -> impl PartialEq + std::fmt::Debug + use<> {
 const SSHD: &str =
     "Dec 14 09:00:00 web1 sshd[77]: Failed password for root from 203.0.113.9 port 5 ssh2";
 
-/// Records as their programs write them.
+/// Returns records as their programs write them, without envelopes.
 fn plain() -> [String; 4] {
     let eve = json!({
         "timestamp": "2026-12-14T09:00:00.1+0000", "flow_id": 1, "event_type": "alert",
@@ -141,7 +141,7 @@ fn what_a_program_says_to_its_own_machine_is_a_logon_without_a_host() {
     let raw = format!("<38>Dec 14 09:00:00 sshd[77]: {message}");
     let source = || "203.0.113.9".to_owned();
     assert_eq!(failures(&raw), [(source(), String::new(), 1)]);
-    // A shipper knows the host, and may keep the space before the text.
+    // A shipper adds the host and may retain the space before the message.
     for text in [raw, format!(" {message}")] {
         let shipped = json!({
             "@timestamp": "2026-12-14T09:00:00Z", "host": "web1", "program": "sshd",
@@ -156,7 +156,7 @@ fn equal_lines_that_a_daemon_counted_are_as_many_logons() {
     let counted = "Dec 14 09:00:30 web1 last message repeated 70 times";
     let all = failures(&format!("{SSHD}\n{counted}\n"));
     assert_eq!(all.iter().map(|f| f.2).collect::<Vec<_>>(), [1, 70]);
-    // Of another host, or after another line, it is about something else.
+    // The count does not apply to a line from another host, or across an intervening line.
     let other = counted.replace("web1", "web2");
     assert_eq!(failures(&format!("{SSHD}\n{other}\n")).len(), 1);
     let between = "Dec 14 09:00:10 web1 cron[1]: (root) CMD (true)";
@@ -282,7 +282,7 @@ proptest! {
     ) {
         let record = &plain()[record];
         let wrapped = wraps.iter().fold(record.clone(), |inner, wrap| WRAPS[*wrap].1(&inner));
-        // Only what is outermost is an array.
+        // Only the outermost wrapper may be an array.
         let wrapped = if several { WRAPS[WRAPS.len() - 1].1(&wrapped) } else { wrapped };
         let (plain, (found, aside)) = (read(record).0, read(&wrapped));
         prop_assert!(!found.is_empty() && aside.is_empty(), "{}: {:?}", wrapped, aside);
@@ -307,7 +307,8 @@ fn logons_at_the_machine_itself_are_of_that_machine() {
     assert_eq!(entity("ana", "CORP", "192.0.2.6"), "192.0.2.6");
 }
 
-/// Returns the time of the sshd line, whose clock shows 09:00:00, in an envelope with this time.
+/// Returns the time parsed for `line`, stamped 09:00:00, inside an envelope with the time
+/// `envelope`.
 fn time_in_envelope(line: &str, envelope: &str) -> String {
     let (events, _) = read(&json!({"@timestamp": envelope, "message": line}).to_string());
     jiff::Timestamp::from_microsecond(events[0].time.micros()).unwrap().to_string()

@@ -1,4 +1,4 @@
-//! Cycles on made-up rows whose columns go together in one way, and after a change in another.
+//! Tests cycles on synthetic rows whose distribution can shift.
 
 use super::*;
 use crate::recent::{DAY, Shelf};
@@ -8,7 +8,7 @@ use threat::{EntityId, Replay, Timestamp};
 pub const CLASS: EventClass = EventClass::Dns;
 pub const BUDGET: Budget = Budget::PerMillion(100.0);
 
-/// 3,000 rows of 60 entities in a day; the amounts of those from `changes` on are others.
+/// Generates one day of 3,000 rows for 60 entities. Numeric features shift from row `shift_at` on.
 pub fn day(seed: u64, changes: usize) -> Recent {
     let (mut recent, mut rng, schema) = (Recent::default(), Rng::new(seed), schemas::of(CLASS));
     for n in 0..3_000 {
@@ -43,7 +43,7 @@ fn models_are_replaced_after_a_change_and_not_without() {
     assert!(same.ruling == Ruling::Undecided && bundle.is_none(), "{same:?}");
     let (tried, new) = cycle(&after, Some(&old), &[]);
     assert_eq!(tried.ruling, Ruling::Better, "{tried:?}");
-    // What learnt from before a change is tried on what came after it.
+    // Models trained before a shift are evaluated on rows after it.
     let (tried, bundle) = cycle(&day(3, 2_250), new.as_ref(), &[]);
     assert!(tried.ruling == Ruling::Worse && bundle.is_none(), "{tried:?}");
 }

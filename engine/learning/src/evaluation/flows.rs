@@ -1,4 +1,4 @@
-//! A table of flows as the feature rows that `detect` makes of them, history and windows included.
+//! Converts a flow capture to the same feature rows as `detect`, including history and windows.
 
 use super::judge::{Judge, Judged};
 use detection::block::Block;
@@ -7,7 +7,7 @@ use detection::features::{FeatureBatch, Featurizer, Limits, Surroundings};
 use std::sync::Arc;
 use threat::{EventBatch, EventClass};
 
-/// The state of a shard that sees all of a capture.
+/// The feature extraction state of a single shard that sees the whole capture.
 struct Watcher {
     surroundings: Surroundings,
     featurizer: Featurizer,
@@ -26,7 +26,8 @@ impl Watcher {
     }
 }
 
-/// The flows of a capture as one block without encoding, in order; `None` when there is none.
+/// Returns the flows of a capture as one unencoded block, in order, or `None` if there are no
+/// flows.
 pub fn block(batches: &[Arc<EventBatch>]) -> Option<Block> {
     let mut watcher = Watcher::new();
     let looked = batches.iter().flat_map(|b| watcher.look(b, None).blocks);
@@ -34,7 +35,7 @@ pub fn block(batches: &[Arc<EventBatch>]) -> Option<Block> {
     Block::concat(&flows.map(|(_, block, _)| block).collect::<Vec<_>>())
 }
 
-/// One answer for each event of a capture, in order; `seen` hears how many there are so far.
+/// Scores every event of a capture, in order. Calls `progress` with the number scored so far.
 pub fn judge(
     judge: &mut Judge,
     batches: &[Arc<EventBatch>],

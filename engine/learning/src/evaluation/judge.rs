@@ -1,4 +1,4 @@
-//! A bundle's verdicts on rows, by the same scorers and the same ensemble as a shard's.
+//! Scores rows with a bundle, using the same scorers and ensemble as a detection shard.
 
 use detection::block::Block;
 use detection::bundle::Bundle;
@@ -12,20 +12,20 @@ use threat::limits::BATCH_EVENTS;
 use threat::verdict::Absence;
 use threat::{Ballot, DetectorKind, EventBatch, EventClass, Verdict};
 
-/// What was answered for one row.
+/// The scoring result for one row.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Judged {
-    /// The ensemble's score: a calibrated tail.
+    /// The ensemble score, as a calibrated tail.
     pub score: f32,
-    /// It is a threat within the budget.
+    /// Whether the score exceeds the budget's threshold.
     pub threat: bool,
-    /// Its source did the same so often before that it makes no verdict of its own.
+    /// Whether the source repeated this behaviour too often for it to get its own verdict.
     pub repeat: bool,
-    /// Tail of each detector that scored it.
+    /// The tail from each detector that scored the row.
     pub tails: Vec<(DetectorKind, f32)>,
 }
 
-/// The scorers of a shard and its ensemble.
+/// The scorers and ensemble of one shard, run offline.
 pub struct Judge {
     bundle: Arc<Bundle>,
     scorers: Vec<Scorers>,
@@ -33,13 +33,11 @@ pub struct Judge {
 }
 
 impl Judge {
-    /// Judges with `bundle` within `budget`.
     pub fn new(bundle: Arc<Bundle>, budget: Budget) -> Self {
         let scorers = DetectorKind::ALL.into_iter().map(Scorers::new).collect();
         Self { bundle, scorers, ensemble: Ensemble::new(budget) }
     }
 
-    /// The bundle that judges.
     pub const fn bundle(&self) -> &Arc<Bundle> {
         &self.bundle
     }
@@ -54,7 +52,7 @@ impl Judge {
         (answers, verdicts)
     }
 
-    /// The verdict of each row of a block that is not encoded, in order.
+    /// Returns the verdict for each row of an unencoded block, in order.
     pub fn verdicts(&mut self, class: EventClass, block: &Block) -> Vec<Verdict> {
         let mut all = Vec::with_capacity(block.len());
         let rows: Vec<usize> = (0..block.len()).collect();
@@ -65,7 +63,7 @@ impl Judge {
         all
     }
 
-    /// One answer for each row of a batch whose features were extracted with this bundle.
+    /// Scores each row of a batch whose features were extracted with this bundle.
     pub fn batch(&mut self, features: &FeatureBatch) -> Vec<Judged> {
         let (answers, verdicts) = self.decide(features);
         let labelled = |event: u32| self.labelled(features, &answers, event);
@@ -89,8 +87,8 @@ impl Judge {
             .collect()
     }
 
-    /// One answer for each row of a block that is not encoded, in order; `seen` hears how many
-    /// there are so far.
+    /// Scores each row of an unencoded block, in order. Calls `progress` with the number scored so
+    /// far.
     pub fn table(
         &mut self,
         class: EventClass,
@@ -106,7 +104,7 @@ impl Judge {
         judged
     }
 
-    /// The labelled detector's tail of an event, whatever its share in the answer.
+    /// Returns the supervised detector's tail for an event, regardless of its ensemble weight.
     fn labelled(&self, features: &FeatureBatch, answers: &Answers, event: u32) -> Option<f32> {
         let scores = answers.get(&DetectorKind::Labelled)?.as_ref().ok()?;
         features.blocks.iter().zip(scores).find_map(|((class, _, places), scores)| {
@@ -119,7 +117,7 @@ impl Judge {
         })
     }
 
-    /// A block encoded as the class's models read it.
+    /// Encodes a block with the encoder of `class`.
     pub fn encoded(&self, class: EventClass, mut block: Block) -> Block {
         if let Some(models) = self.bundle.classes.get(&class) {
             block.encoded = models.encoder.encode(block.raw.view(), block.categories.view());
@@ -152,7 +150,7 @@ mod tests {
     const CLASS: EventClass = EventClass::Authentication;
     const ROWS: usize = 500;
 
-    /// Logons without so many of their last columns.
+    /// Builds logon rows that lack the last `without` category columns.
     fn logons(without: usize) -> Block {
         let mut schema = schemas::of(CLASS);
         schema.categories.truncate(schema.categories.len() - without);

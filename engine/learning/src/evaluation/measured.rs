@@ -1,5 +1,5 @@
-//! What an evaluation measured: for the ensemble and each detector the measures, the curves and the
-//! calibration, and how much of each label was found. A value; how it is shown is elsewhere.
+//! Evaluation results: metrics, curves and calibration for the ensemble and each detector, and
+//! detections per label. Rendering is left to the caller.
 
 use super::judge::Judged;
 use super::metrics::{Confusion, Error, Step, Summary, interval, steps, thinned};
@@ -7,48 +7,48 @@ use detection::calibration::Budget;
 use std::collections::BTreeMap;
 use threat::DetectorKind;
 
-/// Tails between the points of a calibration curve.
+/// Tail spacing between the points of a calibration curve.
 const TAIL_STEP: f32 = 0.25;
 
-/// The greatest tail of a calibration curve: one in ten thousand, which few tables can check.
+/// Largest tail on a calibration curve: one in ten thousand, which few data sets are large enough
+/// to verify.
 const TAIL_MOST: f32 = 4.0;
 
-/// The ensemble or a detector, measured.
+/// The metrics of the ensemble or of one detector.
 #[derive(Clone, Debug)]
 pub struct Measured {
-    /// Its name.
     pub name: &'static str,
-    /// Its measures with the lower and the upper end of their intervals; `None` when the rows are
-    /// all benign or all attacks.
+    /// Ranking metrics as `[estimate, lower bound, upper bound]`. `None` if the rows are all benign
+    /// or all attacks.
     pub ranking: Option<[Summary; 3]>,
-    /// What its own threshold does.
+    /// Confusion counts at the scorer's own threshold.
     pub own: Confusion,
-    /// Its curve, thinned for a plot.
+    /// The ROC curve, downsampled for plotting.
     pub curve: Vec<Step>,
-    /// Stated share of benign rows at or above a tail, and the share that there was.
+    /// Pairs of the nominal and the observed fraction of benign rows at or above a tail.
     pub calibration: Vec<(f64, f64)>,
 }
 
-/// What was measured of a judged table.
+/// The evaluation of a scored table.
 #[derive(Clone, Debug)]
 pub struct Evaluation {
-    /// The budget of the verdicts.
+    /// The false positive budget used for the verdicts.
     pub budget: Budget,
-    /// Benign rows and attacks.
+    /// Number of benign rows and of attack rows.
     pub rows: (usize, usize),
-    /// Of these, the ones that repeat earlier ones too often for a verdict of their own.
+    /// Number of benign rows and of attack rows suppressed as repeats.
     pub repeats: (usize, usize),
     /// The ensemble, then the detectors.
     pub scorers: Vec<Measured>,
-    /// Of each label but the benign one: rows found and rows, the most frequent first.
+    /// `(label, detected rows, total rows)` for each attack label, most frequent first.
     pub found: Vec<(String, usize, usize)>,
 }
 
 impl Evaluation {
-    /// Measures answers against labels; `benign` is the label of benign rows.
+    /// Compares scored rows with their labels. `benign` is the label of benign rows.
     ///
     /// # Errors
-    /// [`Error::Length`] when answers and labels are not of the same rows.
+    /// Returns [`Error::Length`] if `scored` and `labels` differ in length.
     pub fn of(
         judged: &[Judged],
         labels: &[&str],
@@ -138,7 +138,7 @@ mod tests {
         assert_eq!(e.scorers[0].ranking.unwrap()[0].auc, 0.75);
         let bayes = &e.scorers[1];
         assert_eq!((bayes.own.hits, bayes.own.false_alarms), (1, 1));
-        // One of two benign rows lies at or above each tail up to 2.
+        // One of the two benign rows is at or above every tail up to 2.
         assert_eq!(bayes.calibration[7], (0.01, 0.5));
         let alone = Evaluation::of(&judged[..1], &labels[..1], "ok", Budget::Percent(1.0), 0);
         assert!(alone.unwrap().scorers[0].ranking.is_none());

@@ -1,67 +1,65 @@
-//! How well scores tell labelled rows apart: ROC-AUC with ties, average precision, the rate of hits
-//! at a bounded rate of false alarms, curves, and bootstrap intervals.
+//! Classification metrics: ROC-AUC with ties, average precision, true positive rate at a fixed
+//! false positive rate, curves and bootstrap intervals.
 //!
-//! Higher scores are more anomalous; `true` marks an attack. Everything is a function of scores and
-//! truth; a shuffle of the rows changes nothing.
+//! Higher scores are more anomalous, and `true` marks an attack. Results depend only on the scores
+//! and the ground truth, not on row order.
 
 use threat::entropy::Rng;
 
-/// False alarms that [`Summary::hits_at_one_percent`] allows.
+/// The false positive rate used by [`RankingMetrics::hits_at_one_percent`].
 pub const ONE_PERCENT: f64 = 0.01;
 
-/// Resamples of a bootstrap interval: its ends then move by less than its third digit.
+/// Number of bootstrap resamples. At this count, the bounds are stable to the third digit.
 pub const RESAMPLES: usize = 200;
 
-/// Points that a curve keeps at most: finer steps than a pixel nobody sees.
+/// Maximum number of points on a curve. Finer steps would be smaller than a pixel.
 pub const CURVE_POINTS: usize = 512;
 
-/// Why nothing can be measured.
+/// An error from computing metrics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// Scores and truth are not of the same rows.
+    /// The scores and the ground truth differ in length.
     #[error("{scores} scores for {rows} rows")]
     Length {
-        /// Scores given.
         scores: usize,
-        /// Rows with truth.
         rows: usize,
     },
-    /// One of the two sides is empty.
+    /// The rows are all benign or all attacks.
     #[error("a ranking is measured on benign rows and attacks; the rows are all {0}")]
     OneSided(&'static str),
 }
 
-/// A step of a ranking: everything at or above `score` taken for an attack.
+/// A point on a ROC curve, which classifies rows at or above the threshold `score` as attacks.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Step {
-    /// The threshold.
     pub score: f32,
-    /// Share of the benign rows at or above it.
+    /// False positive rate.
     pub false_rate: f64,
-    /// Share of the attacks at or above it.
+    /// True positive rate.
     pub hit_rate: f64,
-    /// Share of attacks among the rows at or above it.
+    /// Fraction of flagged rows that are attacks.
     pub precision: f64,
 }
 
-/// What a ranking is worth.
+/// Threshold-independent metrics of a ranking.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Summary {
-    /// Area under the ROC curve: how often an attack is above a benign row, ties half.
+    /// Area under the ROC curve: the probability that an attack outscores a benign row, with ties
+    /// counting half.
     pub auc: f64,
-    /// Average precision, the area under the precision-recall steps.
+    /// Average precision: the area under the precision-recall curve.
     pub precision: f64,
-    /// Highest share of attacks found with at most [`ONE_PERCENT`] false alarms.
+    /// Highest true positive rate at a false positive rate of at most [`ONE_PERCENT`].
     pub hits_at_one_percent: f64,
 }
 
-/// A row's score, whether it is an attack, and how often it counts.
+/// A row as `(score, is_attack, weight)`.
 type Weighed = (f32, bool, f64);
 
-/// All steps of a ranking, the highest threshold first.
+/// Returns the ROC curve, highest threshold first.
 ///
 /// # Errors
-/// [`Error`].
+/// Returns an [`Error`] if the lengths differ or only one class is present.
 pub fn steps(scores: &[f32], attack: &[bool]) -> Result<Vec<Step>, Error> {
     if scores.len() != attack.len() {
         return Err(Error::Length { scores: scores.len(), rows: attack.len() });
@@ -79,7 +77,7 @@ fn sorted_steps(rows: &[Weighed]) -> Result<Vec<Step>, Error> {
     }
     let (mut hits, mut alarms) = (0.0, 0.0);
     let mut steps = Vec::new();
-    // 0 and −0 are one score.
+    // Compare with `==` so that 0 and −0 are the same score.
     for same in rows.chunk_by(|a, b| a.0 == b.0) {
         for &(_, attack, weight) in same {
             *(if attack { &mut hits } else { &mut alarms }) += weight;
@@ -97,10 +95,10 @@ fn sorted_steps(rows: &[Weighed]) -> Result<Vec<Step>, Error> {
 }
 
 impl Summary {
-    /// Of scores and truth.
+    /// Computes the metrics from scores and ground truth.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Returns an [`Error`] if the lengths differ or only one class is present.
     pub fn of(scores: &[f32], attack: &[bool]) -> Result<Self, Error> {
         Ok(Self::of_steps(&steps(scores, attack)?))
     }
@@ -120,11 +118,11 @@ impl Summary {
     }
 }
 
-/// Lower and upper end of the middle 95% of [`RESAMPLES`] bootstrap resamples of rows, for each
-/// measure. Resamples without one of the two sides are drawn again.
+/// Returns the lower and upper bounds of the 95% bootstrap interval of each metric, from
+/// [`RESAMPLES`] resamples. Resamples with only one class are redrawn.
 ///
 /// # Errors
-/// [`Error`].
+/// Returns an [`Error`] if the lengths differ or only one class is present.
 pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, Summary), Error> {
     Summary::of(scores, attack)?;
     let mut order: Vec<usize> = (0..scores.len()).collect();
@@ -132,8 +130,8 @@ pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, 
     let mut rng = Rng::fork(seed, "metrics/bootstrap");
     let mut drawn: Vec<Summary> = Vec::with_capacity(RESAMPLES);
     let mut counts = vec![0.0; scores.len()];
-    // With both sides there, a resample lacks one with probability under 3/4 at worst (one row
-    // of each), so that this many draws are enough but for one in 10^12.
+    // A resample lacks one class with probability below 3/4 even in the worst case (one row of
+    // each), so this many draws fall short only once in 10^12.
     for _ in 0..RESAMPLES * 8 {
         counts.fill(0.0);
         for _ in 0..scores.len() {
@@ -159,21 +157,19 @@ pub fn interval(scores: &[f32], attack: &[bool], seed: u64) -> Result<(Summary, 
     Ok((end(auc.0, precision.0, hits.0), end(auc.1, precision.1, hits.1)))
 }
 
-/// What a threshold does: rows taken for attacks, by truth.
+/// Confusion counts at one threshold.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Confusion {
-    /// Attacks that were found.
+    /// True positives.
     pub hits: usize,
-    /// Attacks in all.
     pub attacks: usize,
-    /// Benign rows that were taken for attacks.
+    /// False positives.
     pub false_alarms: usize,
-    /// Benign rows in all.
     pub benign: usize,
 }
 
 impl Confusion {
-    /// Counts verdicts.
+    /// Counts verdicts against the ground truth.
     pub fn of(verdicts: impl IntoIterator<Item = bool>, attack: &[bool]) -> Self {
         let mut c = Self::default();
         for (verdict, &attack) in verdicts.into_iter().zip(attack) {
@@ -188,17 +184,17 @@ impl Confusion {
         c
     }
 
-    /// Share of the attacks that were found; 0 when there are none.
+    /// Returns the true positive rate, or 0 if there are no attacks.
     pub fn hit_rate(&self) -> f64 {
         self.hits as f64 / self.attacks.max(1) as f64
     }
 
-    /// Share of the benign rows that were taken for attacks; 0 when there are none.
+    /// Returns the false positive rate, or 0 if there are no benign rows.
     pub fn false_rate(&self) -> f64 {
         self.false_alarms as f64 / self.benign.max(1) as f64
     }
 
-    /// 95% interval of a share of `part` in `whole` (Wilson 1927).
+    /// Returns the 95% Wilson score interval (Wilson 1927) of `part / whole`.
     pub fn wilson(part: usize, whole: usize) -> (f64, f64) {
         const Z: f64 = 1.959_964;
         if whole == 0 {
@@ -211,8 +207,8 @@ impl Confusion {
     }
 }
 
-/// At most about [`CURVE_POINTS`] of the steps, each a visible way from the one before; the last
-/// one stays.
+/// Downsamples a curve to about [`CURVE_POINTS`] visibly distinct points, always including the
+/// last.
 pub fn thinned(steps: &[Step]) -> Vec<Step> {
     let far = 2.0 / CURVE_POINTS as f64;
     let mut kept: Vec<Step> = Vec::new();
@@ -237,9 +233,9 @@ mod tests {
         let scores = [4.0, 3.0, 2.0, 2.0, 1.0];
         let attack = [true, false, true, false, true];
         let s = Summary::of(&scores, &attack).unwrap();
-        // Pairs: 4 beats both; 2 loses to 3 and ties with 2; 1 loses both: 2.5 of 6.
+        // Pairs: 4 beats both, 2 loses to 3 and ties with 2, and 1 loses to both. That is 2.5 of 6.
         assert!((s.auc - 2.5 / 6.0).abs() < 1e-12);
-        // Steps of recall 1/3 at 1/1, 1/3 at 2/4, 1/3 at 3/5.
+        // Recall rises by 1/3 at each of the precisions 1/1, 2/4 and 3/5.
         assert!((s.precision - (1.0 + 0.5 + 0.6) / 3.0).abs() < 1e-12);
         assert!((s.hits_at_one_percent - 1.0 / 3.0).abs() < 1e-12);
     }

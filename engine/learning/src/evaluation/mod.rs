@@ -1,9 +1,8 @@
-//! How well detectors tell bad from good on labelled data, with the very parts that judge events:
-//! tables as blocks, sessions, blocks of commands, a bundle's verdicts on them, and what they are
-//! worth.
+//! Offline evaluation on labelled data, using the production scorers and ensemble. Supports tables,
+//! flow captures, sessions and command blocks.
 //!
-//! Which rows are attacks goes into [`metrics`] and, for tables with labels, into what is taught;
-//! test data teaches and calibrates nothing. Files and what is printed are the command's.
+//! Ground truth is used only by [`metrics`] and, for labelled training tables, by supervised
+//! training. Test data is never used for training or calibration. The CLI handles files and output.
 
 pub mod flows;
 pub mod judge;

@@ -1,26 +1,25 @@
-//! Which of the labelled attacks a row looks like, and how surely: the labelled posterior over the
-//! binned columns of a row. `unknown` wins where no label has seen such a row.
+//! Classifies a row as one of the labelled attack types, using a Bayesian posterior over its binned
+//! columns. Rows that resemble no label are classified as `unknown`.
 
 use detection::block::Block;
 use detection::detectors::bayes::posterior::{Belief, Error, PIECES, Posterior};
 
-/// Bins of a column: tenths of the labelled rows.
+/// Bins per column: the deciles of the labelled rows.
 const BINS: usize = 10;
 
-/// Learnt from labelled attacks.
+/// A classifier trained on labelled attacks.
 #[derive(Debug)]
 pub struct Namer {
     posterior: Posterior,
-    /// Least value of each bin but the first, column by column.
+    /// Per column, the lower edge of every bin except the first.
     edges: Vec<Vec<f32>>,
 }
 
 impl Namer {
-    /// Learns from the rows of an encoded block and the label of each. Columns beyond [`PIECES`]
-    /// are left out.
+    /// Trains on an encoded block with one label per row. Columns beyond [`PIECES`] are ignored.
     ///
     /// # Errors
-    /// [`Error`], when there are more labels than the posterior holds.
+    /// Returns an [`Error`] if there are more labels than the posterior supports.
     pub fn learn(block: &Block, labels: &[&str]) -> Result<Self, Error> {
         let columns = block.encoded.columns().into_iter().take(PIECES);
         let edges: Vec<Vec<f32>> = columns
@@ -50,10 +49,10 @@ impl Namer {
         self.edges.iter().zip(values).map(bin).collect()
     }
 
-    /// The likeliest name of a row of an encoded block.
+    /// Returns the most likely label for a row of an encoded block.
     ///
     /// # Errors
-    /// [`Error::Pieces`] when the block has other columns.
+    /// Returns [`Error::Pieces`] if the block has different columns.
     pub fn name(&self, block: &Block, row: usize) -> Result<Option<Belief>, Error> {
         let beliefs = self.posterior.posterior(&self.evidence(block, row))?;
         Ok(beliefs.into_iter().next())
@@ -92,7 +91,7 @@ mod tests {
 
     #[test]
     fn rows_get_the_name_of_what_they_look_like() {
-        // A scan is high in the first column and low in the second, a theft the reverse.
+        // A scan is high in the first column and low in the second. A theft is the reverse.
         let taught = block(200, |r, c| ((r + c) % 2) as f32 * 9.0 + (r % 7) as f32 * 0.1);
         let labels: Vec<&str> =
             (0..200).map(|r| if r % 2 == 0 { "theft" } else { "scan" }).collect();
@@ -100,7 +99,7 @@ mod tests {
         let asked = block(3, |r, c| [[0.3, 9.2, 0.1], [9.1, 0.2, 9.3], [0.1, 0.1, 9.6]][r][c]);
         let told: Vec<Belief> = (0..3).map(|r| namer.name(&asked, r).unwrap().unwrap()).collect();
         assert_eq!((told[0].class.as_str(), told[1].class.as_str()), ("theft", "scan"));
-        // What goes with neither is less sure.
+        // A row that resembles neither gets a lower confidence.
         assert!(told[2].mean < told[1].mean.min(told[0].mean), "{told:?}");
     }
 }

@@ -1,5 +1,5 @@
-//! Whether reasons are reasons: does the score fall when what an explanation names is made
-//! ordinary, does it add up, and does a stated counterfactual flip the verdict?
+//! Measures the faithfulness of explanations: whether neutralizing the named features lowers the
+//! score, whether the attributions add up, and whether counterfactuals flip the verdict.
 
 use super::judge::Judge;
 use detection::block::Block;
@@ -12,38 +12,38 @@ use std::sync::Arc;
 use threat::entropy::Rng;
 use threat::{EventClass, Replay};
 
-/// Rows that are looked at: a dossier costs hundreds of scorings, and a share is then known to a
-/// few hundredths.
+/// Maximum number of rows examined. Each explanation costs hundreds of scorings, and this many
+/// estimate a proportion to within a few percentage points.
 pub const REASONED_ROWS: usize = 200;
 
-/// Features of an explanation that are made ordinary: those that a reader remembers.
+/// Number of top features that are neutralized, about as many as a reader remembers.
 const NAMED: usize = 3;
 
-/// Draws of as many random features to compare with.
+/// Number of random feature sets used as a control.
 const DRAWS: usize = 5;
 
-/// What was measured of the reasons for verdicts.
+/// Faithfulness metrics for the explanations of verdicts.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Reasons {
-    /// Threat verdicts looked at.
+    /// Number of malicious verdicts examined.
     pub rows: usize,
-    /// Mean part of a voter's score, beyond its base, that no feature explains.
+    /// Mean fraction of a detector's score above its base that no feature explains.
     pub unattributed: f64,
-    /// Mean fall of the score when the named features are made ordinary.
+    /// Mean score drop when the named features are neutralized.
     pub named: f64,
-    /// Mean fall when as many random ones are.
+    /// Mean score drop when the same number of random features are neutralized.
     pub random: f64,
-    /// Verdicts for which a counterfactual was stated.
+    /// Verdicts with a counterfactual.
     pub stated: usize,
-    /// Stated ones that flip the verdict when they are applied.
+    /// Counterfactuals that flip the verdict when applied.
     pub flipped: usize,
 }
 
-/// Measures the reasons for the threat verdicts among the rows of a block that is not encoded, at
-/// most [`REASONED_ROWS`] of them evenly.
+/// Measures the explanations of up to [`MAX_EXPLAINED_ROWS`] evenly spaced malicious verdicts in an
+/// unencoded block.
 ///
 /// # Errors
-/// When the rows do not fit the bundle.
+/// Returns an error if the rows do not match the bundle.
 pub fn reasons(
     bundle: &Arc<Bundle>,
     class: EventClass,
@@ -102,7 +102,7 @@ pub fn reasons(
     Ok(out)
 }
 
-/// Mean over the models of the part of the score that no column explains.
+/// Returns the fraction of the score that no column explains, averaged over the models.
 fn unattributed(models: &detection::bundle::ClassModels, one: &Block) -> f64 {
     let parts = models.models.iter().map(|(_, model, _)| {
         let e = model.explain(one, 0);

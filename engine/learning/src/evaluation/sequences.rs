@@ -1,7 +1,7 @@
-//! Whole sessions of event names, judged by the sequence detector: a session scores by its most
-//! surprising event, its end included.
+//! Scores whole sessions of event names with the sequence detector. A session's score is that of
+//! its most surprising event, including the end marker.
 //!
-//! Only the sequence detector sees tokens, so it decides alone, at its own calibrated threshold.
+//! No other detector reads tokens, so this one decides alone at its own calibrated threshold.
 
 use super::units::{self, Error, Judged};
 use crate::training::hold_out;
@@ -13,10 +13,11 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::{DetectorKind, EntityId, Timestamp};
 
-/// A session: its events by name, in order.
+/// The event names of a session, in order.
 pub type Session = Vec<String>;
 
-/// Numbers the events met in training from 1; 0 ends a session, the last one is any other event.
+/// Maps training events to tokens from 1 up. Token 0 ends a session, and the last token stands for
+/// unknown events.
 #[derive(Clone, Debug)]
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
@@ -42,7 +43,7 @@ impl<'a> Alphabet<'a> {
     }
 }
 
-/// Each session as an entity of its own, and for each row the number of its session.
+/// Builds a block with one entity per session, and returns it with the session index of each row.
 fn rows<'a>(
     sessions: impl Iterator<Item = &'a Session>,
     alphabet: &Alphabet<'_>,
@@ -81,11 +82,12 @@ fn greatest(scores: &[f32]) -> f32 {
     scores.iter().copied().fold(f32::MIN, f32::max)
 }
 
-/// Learns from benign `training` sessions and judges others. The threshold comes from training
-/// sessions alone, held out as `detect` holds out rows; then the model learns from all of them.
+/// Trains on benign `training` sessions and scores the `test` sessions. The threshold is calibrated
+/// on a holdout of the training sessions, split as in `detect`. The final model is trained on all
+/// of them.
 ///
 /// # Errors
-/// When there is too little to learn from, or too many kinds of events.
+/// Returns an error if there is too little training data or too many distinct events.
 pub fn judge(
     training: &[Session],
     judged: &[Session],
@@ -107,8 +109,8 @@ pub fn judge(
     let mut calm = scores(&first, &held)?;
     let all: Vec<usize> = (0..training.len()).collect();
     let model = learn(&all)?;
-    // The model that judges learnt from a few sessions more. Where many sessions are alike, the
-    // small difference that makes would lift all of them over a threshold that lies among them.
+    // The final model is trained on slightly more sessions. If many sessions are alike, that small
+    // difference could lift all of them over a threshold that lies among them.
     for (calm, now) in calm.iter_mut().zip(scores(&model, &held)?) {
         *calm = calm.max(now);
     }
@@ -122,7 +124,7 @@ mod tests {
     use crate::evaluation::metrics::Summary;
     use threat::entropy::Rng;
 
-    /// Sessions of one grammar: open, some reads, close.
+    /// Generates sessions of the form open, one or more reads, close.
     fn sessions(count: usize, seed: u64) -> Vec<Session> {
         let mut rng = Rng::new(seed);
         let mut session = |_| {
@@ -137,7 +139,7 @@ mod tests {
     fn broken_sessions_stand_out_and_the_budget_holds() {
         let good = sessions(300, 2);
         let mut all = good.clone();
-        // Cut off before the end, out of order, an event that nobody knows.
+        // Add truncated sessions, reversed sessions and one with an unknown event.
         all.extend(sessions(20, 3).into_iter().map(|s| s[..s.len() - 1].to_vec()));
         all.extend(sessions(20, 4).into_iter().map(|s| s.into_iter().rev().collect()));
         all.push(vec!["open".into(), "format".into(), "close".into()]);

@@ -1,9 +1,9 @@
-//! Any table with a header as feature rows: which columns are numbers, which are kinds, and which
-//! only say when and about whom.
+//! Converts any table with a header to feature rows, classifying each column as numeric,
+//! categorical, time, entity or excluded.
 //!
-//! A [`Sheet`] holds cells; a [`Layout`] is learnt from the training sheet alone and turns any
-//! sheet with the same columns into a block. Reading files, and what the names of their columns
-//! mean, is elsewhere: an empty cell is an absent one here, and numbers have a point.
+//! A [`Sheet`] holds the cells. A [`TableLayout`] is inferred from the training sheet alone and
+//! converts any sheet with the same columns to a block. The caller reads the files and interprets
+//! the column names. An empty cell is a missing value, and numbers use a decimal point.
 
 use detection::block::{Block, History};
 use detection::schema::{Category, Group, Numeric, Schema};
@@ -13,74 +13,71 @@ use std::sync::Arc;
 use threat::entity::hash_bytes;
 use threat::{EntityId, Timestamp};
 
-/// Cells that a sheet holds at most: ten million rows of forty columns, some four gigabytes.
+/// Maximum number of cells in a sheet: ten million rows of forty columns, or about 4 GB.
 pub const CELLS: usize = 400_000_000;
 
-/// The column that names a row in its source. An identifier, never a feature.
+/// Name of the column that identifies a row in its source. It is never a feature.
 pub const ROW: &str = "row";
 
-/// A text column with another value in over this share of its rows is an identifier, too.
+/// A text column is treated as an identifier if its distinct values exceed this fraction of the
+/// rows.
 const IDENTIFIER_SHARE: f64 = 0.5;
 
-/// Up to this share of cells that are no numbers, a column is one of numbers: exporters and
-/// spreadsheets leave a word in a cell now and then.
+/// A numeric column may have up to this fraction of non-numeric cells, because exporters and
+/// spreadsheets leave occasional words in them.
 const ODD_SHARE: f64 = 0.01;
 
-/// What the name of a column says of its use.
+/// The role suggested by a column's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Use {
-    /// It may tell something: its cells say what it is.
+    /// A candidate feature, whose type is inferred from its cells.
     Open,
-    /// It says when, in seconds.
+    /// The event time in seconds.
     Time,
-    /// It says about whom.
+    /// The entity that the row is about.
     Entity,
-    /// It is no feature, for this reason.
+    /// Not a feature, for the given reason.
     Out(&'static str),
 }
 
-/// Columns that the caller has a say in.
+/// User overrides for column selection.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Chosen<'a> {
-    /// No features.
+    /// Columns to exclude.
     pub ignored: &'a [String],
-    /// Features whatever their names say.
+    /// Columns to use as features regardless of their names.
     pub features: &'a [String],
 }
 
-/// Why a table cannot be used.
+/// An error that makes a table unusable.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// A row with more or fewer cells than the header.
+    /// A row has a different number of cells than the header.
     #[error("line {line}: {found} cells, the header names {expected}")]
     Cells {
-        /// Line of the file.
         line: u64,
-        /// Cells there.
         found: usize,
-        /// Columns.
         expected: usize,
     },
-    /// Two columns of one name, or one without.
+    /// A column name is empty or duplicated.
     #[error("line 1: the header names the column {0:?} twice or not at all")]
     Header(String),
-    /// A column that is needed is not there.
+    /// A required column is missing.
     #[error("no column {wanted:?}; the columns are {there}")]
     Column {
-        /// Its name.
         wanted: String,
-        /// The columns.
+        /// The names of the existing columns.
         there: String,
     },
-    /// Nothing to learn from.
+    /// No column is usable as a feature.
     #[error("no column is left that a model could read")]
     NoFeatures,
-    /// Over [`CELLS`].
+    /// The table exceeds [`MAX_CELLS`].
     #[error("line {0}: over {CELLS} cells")]
     TooLarge(u64),
 }
 
-/// The cells of a table, in one piece.
+/// The cells of a table, stored contiguously.
 #[derive(Clone, Debug, Default)]
 pub struct Sheet {
     names: Vec<String>,
@@ -91,10 +88,10 @@ pub struct Sheet {
 }
 
 impl Sheet {
-    /// An empty table with a header.
+    /// Creates an empty table with the given header.
     ///
     /// # Errors
-    /// [`Error::Header`].
+    /// Returns [`Error::Header`] if a name is empty or duplicated.
     pub fn new<'a>(columns: impl IntoIterator<Item = (&'a str, Use)>) -> Result<Self, Error> {
         let (names, uses): (Vec<String>, Vec<Use>) =
             columns.into_iter().map(|(name, of)| (name.trim().to_owned(), of)).unzip();
@@ -105,10 +102,10 @@ impl Sheet {
         }
     }
 
-    /// Adds the row of a line.
+    /// Appends the row read from `line`.
     ///
     /// # Errors
-    /// [`Error::Cells`], [`Error::TooLarge`].
+    /// Returns [`Error::Cells`] or [`Error::TooLarge`].
     pub fn push<'a>(
         &mut self,
         line: u64,
@@ -129,43 +126,39 @@ impl Sheet {
         Ok(())
     }
 
-    /// Column names.
     pub fn names(&self) -> &[String] {
         &self.names
     }
 
-    /// Rows.
     pub fn len(&self) -> usize {
         self.lines.len()
     }
 
-    /// No rows.
     pub fn is_empty(&self) -> bool {
         self.lines.is_empty()
     }
 
-    /// The line that a row stood on.
+    /// Returns the source line of `row`.
     pub fn line(&self, row: usize) -> u64 {
         self.lines[row]
     }
 
-    /// A cell.
     pub fn cell(&self, row: usize, column: usize) -> &str {
         let at = row * self.names.len() + column;
         let start = at.checked_sub(1).map_or(0, |before| self.ends[before]);
         &self.text[start..self.ends[at]]
     }
 
-    /// The place of a column.
+    /// Returns the index of a column.
     ///
     /// # Errors
-    /// [`Error::Column`].
+    /// Returns [`Error::Column`] if it does not exist.
     pub fn column(&self, name: &str) -> Result<usize, Error> {
         let missing = || Error::Column { wanted: name.to_owned(), there: self.names.join(", ") };
         self.names.iter().position(|n| n == name).ok_or_else(missing)
     }
 
-    /// The name of the column of a use.
+    /// Returns the name of the first column with the given hint.
     fn named(&self, wanted: Use) -> Option<String> {
         self.uses.iter().position(|u| *u == wanted).map(|place| self.names[place].clone())
     }
@@ -175,20 +168,19 @@ fn number(cell: &str) -> Option<f32> {
     cell.parse::<f64>().ok().filter(|x| x.is_finite()).map(|x| x as f32)
 }
 
-/// What the columns of a table are.
+/// The inferred roles of a table's columns.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Layout {
-    /// Numeric columns, then kinds.
+    /// Numeric columns, then categorical ones.
     pub schema: Arc<Schema>,
-    /// The column that says when.
+    /// Name of the time column.
     pub time: Option<String>,
-    /// The column that says about whom.
+    /// Name of the entity column.
     pub entity: Option<String>,
-    /// Columns that are no features, with the reason.
+    /// Excluded columns, with the reason for each.
     pub left_out: Vec<(String, &'static str)>,
 }
 
-/// What a column is used for.
 enum Role {
     Number,
     Kind,
@@ -196,10 +188,10 @@ enum Role {
 }
 
 impl Layout {
-    /// Finds out what the columns of a training table are. The label is no feature.
+    /// Infers the layout from a training table. The `label` column is never a feature.
     ///
     /// # Errors
-    /// [`Error::NoFeatures`], [`Error::Column`].
+    /// Returns [`Error::NoFeatures`] or [`Error::Column`].
     pub fn of(sheet: &Sheet, label: &str, chosen: Chosen<'_>) -> Result<Self, Error> {
         sheet.column(label)?;
         let mut named = chosen.ignored.iter().chain(chosen.features);
@@ -227,11 +219,11 @@ impl Layout {
         Ok(Self { schema: Arc::new(schema), time, entity, left_out })
     }
 
-    /// The rows of a table as a block without encoding, and the lines on which a number was
-    /// expected and something else stood: it counts as absent, which is 0.
+    /// Converts a table to an unencoded block. Also returns the lines with a non-numeric value in a
+    /// numeric column. Such values count as missing, which is 0.
     ///
     /// # Errors
-    /// [`Error::Column`].
+    /// Returns [`Error::Column`] if a column is missing.
     pub fn block(&self, sheet: &Sheet) -> Result<(Block, Vec<u64>), Error> {
         let places = |names: Vec<&String>| -> Result<Vec<usize>, Error> {
             names.into_iter().map(|n| sheet.column(n)).collect()
@@ -294,7 +286,7 @@ fn role(sheet: &Sheet, column: usize, label: &str, chosen: Chosen<'_>) -> Role {
     }
     let present = || (0..sheet.len()).map(|r| sheet.cell(r, column)).filter(|c| !c.is_empty());
     let (cells, numbers) = present().fold((0usize, 0usize), |(cells, numbers), cell| {
-        // an infinite one is odd, but no word
+        // An infinite value is unusable, but still counts as numeric here.
         (cells + 1, numbers + usize::from(cell.parse::<f64>().is_ok()))
     });
     if cells == 0 {

@@ -1,8 +1,7 @@
-//! Judging whole units (a session, a block of commands) by the scores of their rows.
+//! Scores whole units, such as sessions or command blocks, from the scores of their rows.
 //!
-//! A unit's score is one number made of its rows' scores; calibrated on units of training data that
-//! the model did not learn from, it is held against the budget. This is what the ensemble does with
-//! a single voter's row.
+//! A unit's score aggregates its row scores. It is calibrated on held-out training units and
+//! compared with the budget's threshold, as the ensemble does with a single detector's row score.
 
 use detection::block::Block;
 use detection::calibration::{Budget, Calibrator};
@@ -11,40 +10,40 @@ use detection::detectors::CATALOGUE;
 use std::sync::Arc;
 use threat::DetectorKind;
 
-/// Why a set could not be judged.
+/// An error from scoring units.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The catalogue has no such detector, or it learns from labels alone.
+    /// The detector is not in the catalogue, or it requires labels.
     #[error("no detector {0} learns from benign rows alone")]
     NoDetector(&'static str),
-    /// A detector refused its rows.
+    /// The detector rejected the rows.
     #[error(transparent)]
     Detector(#[from] detection::detector::Error),
-    /// Too little was held out.
+    /// The holdout set is too small.
     #[error("too little to calibrate on: {0}")]
     Calibration(#[from] detection::calibration::Error),
-    /// More kinds of events than a token can number.
+    /// There are more distinct events than token values.
     #[error("{0} kinds of events are more than tokens can number")]
     Alphabet(usize),
 }
 
-/// What the system says about units.
+/// The scores and verdicts for a set of units.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Judged {
-    /// The detector's score of each unit.
+    /// The detector's score for each unit.
     pub scores: Vec<f32>,
-    /// −log10 of the probability that a benign unit scores as high.
+    /// −log10 of the probability that a benign unit scores at least as high.
     pub tails: Vec<f32>,
-    /// Whether the unit is over the threshold of the budget.
+    /// Whether each unit reaches the budget's threshold.
     pub verdicts: Vec<bool>,
-    /// Held-out units that the threshold was made of.
+    /// Number of held-out units used for calibration.
     pub held_out: usize,
 }
 
-/// Decides `scores` within `budget`, by what benign `held` units scored.
+/// Thresholds `scores` within `budget`, calibrated on the scores of the benign `holdout` units.
 ///
 /// # Errors
-/// When too few units were held out.
+/// Returns an error if the holdout set is too small.
 pub fn decide(held: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Judged, Error> {
     let calibrator = Calibrator::fit(held)?;
     let threshold = calibrator.score_at(budget.threshold_tail(None));
@@ -56,23 +55,23 @@ pub fn decide(held: &[f32], scores: Vec<f32>, budget: &Budget) -> Result<Judged,
     })
 }
 
-/// Trains a detector of the catalogue.
+/// Trains a detector from the catalogue.
 ///
 /// # Errors
-/// When there is no such detector, or it refuses the rows.
+/// Returns an error if the detector does not exist or rejects the rows.
 pub fn train(kind: DetectorKind, block: &Block, seed: u64) -> Result<Arc<dyn Model>, Error> {
     match CATALOGUE.iter().find(|e| e.kind == kind).map(|e| e.train) {
         Some(Train::Benign(train)) => Ok(train(block, &TrainOptions { seed })?),
-        // One that learns from labels has none to learn from here.
+        // No labels are available for a supervised detector.
         Some(Train::Labelled(_)) | None => Err(Error::NoDetector(kind.name())),
     }
 }
 
-/// One score a unit: `fold` over the scores of its rows, where `unit[row]` says whose a row is.
-/// Rows on which the detector abstains do not count; a unit without any other row scores `empty`.
+/// Returns one score per unit by applying `fold` to its row scores, where `unit[row]` is the row's
+/// unit. Abstentions are ignored, and a unit without scored rows gets `empty`.
 ///
 /// # Errors
-/// When the detector refuses the rows.
+/// Returns an error if the detector rejects the rows.
 pub fn score(
     model: &Arc<dyn Model>,
     block: &Block,

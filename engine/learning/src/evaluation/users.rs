@@ -1,8 +1,8 @@
-//! Blocks of accounts' commands, judged by the user-behaviour detector: a block scores by the mean
-//! evidence of its commands that somebody else typed them. One that scores as its owner's
-//! blocks do is learnt at once, so that the profile moves with its owner.
+//! Masquerade detection on blocks of commands with the user behaviour detector. A block's score is
+//! the mean evidence that its commands were typed by an impostor. Blocks that score like the
+//! owner's are learned immediately, so the profile follows the owner's habits.
 //!
-//! Only that detector knows accounts by their past, so it decides alone, at its own calibrated
+//! No other detector has per-account history, so this one decides alone at its own calibrated
 //! threshold.
 
 use super::units::{self, Error, Judged};
@@ -19,36 +19,36 @@ use std::sync::Arc;
 use threat::Timestamp;
 use threat::entity::{Entity, hash_bytes};
 
-/// One in so many of an account's clean blocks is learnt before the others are scored for
-/// calibration, each by what was learnt before it, as in use.
+/// The first 1/N of an account's clean blocks trains the calibration model. As in production, each
+/// later block is scored using only the blocks before it.
 const FIRST_PART: usize = 5;
 
-/// A block is learnt while its tail is under this: one of twelve clean blocks is not. It does not
-/// depend on the budget, so that asking for fewer verdicts opens no profile to strangers.
+/// A block is learned only if its tail is below this value, which excludes one clean block in
+/// twelve. It is independent of the budget, so that a stricter budget does not let impostors into a
+/// profile.
 const LEARNT_TAIL: f32 = 1.1;
 
-/// Commands of a stretch; they overlap by half.
+/// Commands per sliding window. Windows overlap by half.
 const STRETCH: usize = 20;
 
-/// A stretch with this tail among the worst ones of clean blocks is not learnt, so that the owner's
-/// commands around it do not carry a stranger's into the profile. Less keeps owners out, too.
+/// A window is not learned if it reaches this tail among the worst windows of clean blocks. This
+/// stops the owner's surrounding commands from carrying an impostor's into the profile. A lower
+/// value would also exclude owners.
 const STRETCH_TAIL: f32 = 1.5;
 
-/// An account's commands, cut into blocks in order.
+/// An account's commands, split into consecutive blocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Account {
-    /// Its name.
     pub name: String,
-    /// Its blocks of commands.
     pub blocks: Vec<Vec<String>>,
-    /// Its first so many blocks are known to be its owner's.
+    /// Number of leading blocks known to belong to the owner.
     pub clean: usize,
-    /// Places of later blocks to judge. Those between them move the profile in the same way.
+    /// Indices of the later blocks to score. The blocks in between also update the profile.
     pub judged: BTreeSet<usize>,
 }
 
 impl Account {
-    /// Blocks up to the last that is judged.
+    /// Returns the number of blocks up to and including the last test block.
     fn end(&self) -> usize {
         self.judged.last().map_or(0, |last| last + 1)
     }
@@ -58,8 +58,8 @@ impl Account {
     }
 }
 
-/// Commands by token. Those of clean blocks come first, so that later ones change no model; those
-/// for which no token is left share 0.
+/// Maps commands to tokens. Commands from clean blocks are numbered first, so that later ones do
+/// not affect the model. Commands share token 0 once the tokens run out.
 struct Alphabet<'a>(BTreeMap<&'a str, Token>);
 
 impl<'a> Alphabet<'a> {
@@ -81,7 +81,7 @@ impl<'a> Alphabet<'a> {
     }
 }
 
-/// The given blocks of each account as rows.
+/// Converts the selected blocks of each account to rows.
 fn rows(accounts: &[Account], wanted: &[Vec<usize>], alphabet: &Alphabet<'_>) -> Block {
     let schema = Schema {
         name: "commands".into(),
@@ -121,12 +121,12 @@ fn rows(accounts: &[Account], wanted: &[Vec<usize>], alphabet: &Alphabet<'_>) ->
     }
 }
 
-/// Learns from the clean blocks of all accounts and judges later ones: account by account, block by
-/// block. The threshold comes from clean blocks alone, pooled over the accounts, each judged by
-/// what was learnt before it.
+/// Trains on the clean blocks of all accounts and scores the test blocks in account and block
+/// order. The threshold is calibrated on clean blocks pooled over all accounts, each scored using
+/// only earlier blocks.
 ///
 /// # Errors
-/// When there is too little to learn from, or too many different commands.
+/// Returns an error if there is too little training data or too many distinct commands.
 pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged, Error> {
     let alphabet = Alphabet::of(accounts)?;
     let train = |learnt: &[Vec<usize>]| {
@@ -153,8 +153,8 @@ pub fn judge(accounts: &[Account], budget: &Budget, seed: u64) -> Result<Judged,
     units::decide(&held, scores, budget)
 }
 
-/// The scores of an account's blocks in order, each with that of its worst stretch. What scores
-/// under `own`, as a block and as a stretch, is learnt.
+/// Scores an account's blocks in order, returning each block's score and its worst window score.
+/// Commands below both the block and the window limit in `limits` are learned.
 fn follow(
     model: &Users,
     account: &Account,
@@ -192,7 +192,7 @@ mod tests {
     use crate::evaluation::metrics::Summary;
     use threat::entropy::Rng;
 
-    /// Blocks of commands of somebody who likes some commands, one after the other.
+    /// Generates command blocks that favour the four commands starting at `likes`.
     fn blocks(likes: usize, count: usize, rng: &mut Rng) -> Vec<Vec<String>> {
         let mut command = |_| {
             let own = rng.chance(0.7);
@@ -211,7 +211,7 @@ mod tests {
             Account { name: format!("u{user}"), blocks: all, clean: 40, judged }
         };
         let mut accounts: Vec<Account> = (0..6).map(&mut account).collect();
-        // The first takes to new commands until it types nothing else.
+        // The first user gradually switches to entirely new commands.
         for (n, block) in accounts[0].blocks[40..].iter_mut().enumerate() {
             block.iter_mut().take(n * 2 / 3).for_each(|command| command.push('+'));
         }

@@ -1,27 +1,27 @@
-//! Accounts of Linux: locked against passwords, keys and everything else that asks for them.
+//! Locks Linux accounts against passwords, SSH keys and every other login method.
 //!
-//! The system keeps no owners of a lock, so the machine gets a folder with a file for each order
-//! that locked an account, which has the account and how it was before the first of them. What runs
-//! there is one fixed script; the account and the key are its arguments and never part of it. A
-//! lock does not lapse by itself, and sessions that are open stay open.
+//! The OS does not track lock owners, so the machine gets a directory with one file per action
+//! request. Each file records the account and its state before the first lock. A single fixed
+//! script runs on the machine, with the account and key passed as arguments and never interpolated.
+//! Locks do not expire, and open sessions are not terminated.
 
 use super::settle::{Matter, settle};
 use super::{Next, Place, Reply, Request};
 use crate::order::Key;
 use serde::{Deserialize, Serialize};
 
-/// What runs on the machine: `SCRIPT look|lock|unlock FOLDER KEY ACCOUNT`.
+/// The script that runs on the machine: `SCRIPT look|lock|unlock DIR KEY ACCOUNT`.
 const SCRIPT: &str = include_str!("accounts/accounts.sh");
 
-/// A machine with Linux accounts of its own.
+/// An actuator for the local accounts of a Linux machine.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Accounts {
-    /// The machine.
+    /// The machine that holds the accounts.
     pub place: Place,
-    /// What stands before the shell that runs as root: `["sudo", "-n"]`, or nothing.
+    /// Command prefix for running the shell as root, such as `["sudo", "-n"]`. May be empty.
     pub program: Vec<String>,
-    /// The folder in which the machine keeps who locked what.
+    /// Directory in which the machine records the lock owners.
     pub folder: String,
 }
 
@@ -32,23 +32,21 @@ impl Default for Accounts {
     }
 }
 
-/// What a look shows.
+/// The observed state of an account.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Seen {
-    /// The order has locked the account, or is about to.
+    /// The action request owns a lock on the account, which may not be applied yet.
     is_owner: bool,
-    /// The account is locked.
     is_locked: bool,
 }
 
 impl Accounts {
-    /// Locks an account.
     pub fn lock(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<()> {
         let matter = Lock { accounts: self, key, account, wants: true };
         settle(&matter, &self.place.heard(replies))
     }
 
-    /// Whether an order still has an account locked.
+    /// Returns whether the action request still holds a lock on the account.
     pub fn look(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<bool> {
         match self.place.heard(replies).last().map(read) {
             None => Next::Ask(self.run("look", key, account, false)),
@@ -57,7 +55,8 @@ impl Accounts {
         }
     }
 
-    /// Takes back the lock of an order. The last one leaves the account as it was before the first.
+    /// Releases the lock of one action request. Releasing the last lock restores the account's
+    /// original state.
     pub fn unlock(&self, key: &Key, account: &str, replies: &[Reply]) -> Next<()> {
         let matter = Lock { accounts: self, key, account, wants: false };
         settle(&matter, &self.place.heard(replies))

@@ -1,8 +1,9 @@
-//! A VPC of AWS: instances of EC2 in quarantine, and addresses denied by a network ACL.
+//! AWS VPC actuator: quarantines EC2 instances and denies addresses in a network ACL.
 //!
-//! The `aws` program speaks for us, and finds the credentials. AWS has no transactions and knows
-//! no owners of a change, so an order first leaves a tag with its key and with what undoes it, and
-//! removes that last. Whoever comes after a crash goes on from the tags. Nothing lapses by itself.
+//! It uses the `aws` CLI, which resolves the credentials. AWS has no transactions and does not
+//! track the owner of a change. An action request therefore first writes a tag with its key and
+//! undo data, and removes that tag last. After a crash, the next attempt resumes from the tags.
+//! Changes never expire on their own.
 
 mod acl;
 mod instance;
@@ -19,27 +20,27 @@ use ipnet::IpNet;
 use serde::{Deserialize, Serialize};
 use talk::Talk;
 
-/// The highest number that AWS lets a rule of a network ACL have.
+/// The highest rule number that AWS permits in a network ACL.
 const LAST_RULE: u16 = 32_766;
 
-/// A VPC, by what was set aside in it for responses.
+/// The resources in a VPC that are reserved for responses.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Aws {
-    /// The program, with arguments before its own: `["aws", "--profile", "response"]`.
+    /// The CLI and its leading arguments, such as `["aws", "--profile", "response"]`.
     pub program: Vec<String>,
-    /// Such as `eu-central-1`. It has to be said, since nodes may have different ones by default.
+    /// The region, such as `eu-central-1`. Required because nodes may have different defaults.
     pub region: String,
-    /// The URL of EC2's API, if it is not the region's own.
+    /// Overrides the region's EC2 API URL.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub endpoint: Option<String>,
-    /// The id of the security group that an instance in quarantine has alone.
+    /// ID of the security group that replaces all others on a quarantined instance.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub quarantine_group: Option<String>,
-    /// The id of the network ACL in which addresses are denied.
+    /// ID of the network ACL in which addresses are denied.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub network_acl: Option<String>,
-    /// The first and the last number that rules of responses may have in it.
+    /// Inclusive range of the ACL rule numbers that responses may use.
     pub rules: [u16; 2],
 }
 
@@ -51,23 +52,23 @@ impl Default for Aws {
             endpoint: None,
             quarantine_group: None,
             network_acl: None,
-            // The ACL that a VPC comes with allows everything by rule 100.
+            // A VPC's default ACL allows everything with rule 100.
             rules: [1, 99],
         }
     }
 }
 
-/// What an order has AWS do.
+/// A change to apply in a VPC.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Measure {
-    /// Give an instance, known by its id, name or address, this security group alone.
+    /// Makes `group` the only security group of an instance, identified by ID, name or address.
     Quarantine { host: String, group: String },
-    /// Drop all from and to a network by this ACL.
+    /// Drops all traffic from and to `network` in the given ACL.
     Deny { network: IpNet, acl: String },
 }
 
 impl Aws {
-    /// Refuses a configuration that would fail when it is needed.
+    /// Rejects a configuration that would fail when it is used.
     pub(super) fn check(&self) -> Result<(), &'static str> {
         let fits = |kind, id: &Option<String>| id.as_ref().is_none_or(|id| is_id(kind, id));
         let [first, last] = self.rules;
@@ -86,8 +87,8 @@ impl Aws {
         }
     }
 
-    /// Takes a measure as a whole or not at all, and gives the id of the instance or the ACL. With
-    /// `begun` a part of it may be there already.
+    /// Applies a change completely or not at all, and returns the ID of the instance or ACL. If
+    /// `is_retry` is set, the change may already be partly applied.
     pub(super) fn take(
         &self,
         key: &Key,
@@ -101,7 +102,7 @@ impl Aws {
             Measure::Deny { network, acl } => acl::put(&mut talk, acl, *network, self.rules),
         });
         match taken {
-            // Nobody undoes an order that has failed, so nothing of it may stay.
+            // Failed action requests are never undone later, so roll back now.
             Next::Failed(why) if begun || talk.has_changed() => {
                 match self.undo(key, measure, talk.rest()) {
                     Next::Ask(request) => Next::Ask(request),
@@ -115,7 +116,7 @@ impl Aws {
         }
     }
 
-    /// Whether the measure of an order is still in force.
+    /// Returns whether the change of an action request is still in force.
     pub(super) fn look(&self, key: &Key, measure: &Measure, replies: &[Reply]) -> Next<bool> {
         let mut talk = Talk::new(self, key, replies);
         let holds = match measure {
@@ -125,7 +126,8 @@ impl Aws {
         talk::next(holds.map_err(talk::Stop::unsure))
     }
 
-    /// Takes back the measure of an order, wherever its tags are. It ends with the last order.
+    /// Undoes the change of an action request on every resource that has its tag. The change is
+    /// reverted when its last owner is undone.
     pub(super) fn undo(&self, key: &Key, measure: &Measure, replies: &[Reply]) -> Next<()> {
         let mut talk = Talk::new(self, key, replies);
         talk::next(match measure {

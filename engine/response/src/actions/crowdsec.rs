@@ -1,7 +1,7 @@
-//! Decisions of CrowdSec, which its bouncers carry out, by the local API.
+//! CrowdSec actuator: creates decisions through the local API for bouncers to enforce.
 //!
-//! The key of an order is in the name of the scenario, by which decisions are found again and taken
-//! back. CrowdSec checks nothing of what it is told, and makes two decisions of two requests.
+//! The scenario name contains the action key, which is used to find and delete the decisions.
+//! CrowdSec does not validate its input or deduplicate requests.
 
 use super::settle::{Matter, settle};
 use super::traffic::net;
@@ -13,30 +13,29 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use threat::Timestamp;
 
-/// Who decided, for CrowdSec.
+/// The origin recorded on CrowdSec decisions.
 const ORIGIN: &str = "watchfire";
 
-/// Who speaks. Without a slash and a version, CrowdSec takes the password for wrong.
+/// The user agent. CrowdSec reports a wrong password unless it has the form `name/version`.
 const AGENT: &str = concat!("watchfire/", env!("CARGO_PKG_VERSION"));
 
-/// A CrowdSec with a machine account for Watchfire (`cscli machines add`).
+/// A CrowdSec server with a machine account for Watchfire (`cscli machines add`).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Crowdsec {
-    /// The address of its local API, such as `https://crowdsec.example:8080`.
+    /// URL of the local API, such as `https://crowdsec.example:8080`.
     pub url: String,
-    /// The name of the machine account.
+    /// Name of the machine account.
     pub machine: String,
-    /// Its password.
     pub password: Secret,
 }
 
-/// Decisions that are in force.
+/// Active decisions, as the banned value and the seconds remaining.
 #[derive(Clone, Debug, PartialEq)]
 struct Decisions(Vec<(String, u32)>);
 
 impl Crowdsec {
-    /// Has a network denied for so many seconds from `now` on. Gives how many are left.
+    /// Bans `network` for `seconds` from `now`. Returns the seconds remaining.
     pub fn put(
         &self,
         key: &Key,
@@ -50,7 +49,8 @@ impl Crowdsec {
         })
     }
 
-    /// For how many seconds the decision of an order is still in force, if it is.
+    /// Returns the seconds remaining on the action request's decision, or `None` if it is not
+    /// active.
     pub fn look(&self, key: &Key, replies: &[Reply]) -> Next<Option<u32>> {
         self.logged_on(replies, |token, replies| match replies.first().map(Decisions::read) {
             None => Next::Ask(self.find(token, &by_key(key))),
@@ -59,17 +59,17 @@ impl Crowdsec {
         })
     }
 
-    /// Takes back the decision of an order.
+    /// Deletes the decision of an action request.
     pub fn undo(&self, key: &Key, replies: &[Reply]) -> Next<()> {
         let filter = by_key(key);
         self.remove(filter.clone(), filter, replies)
     }
 
-    /// Takes back all decisions of Watchfire about an address or a network.
+    /// Deletes all of Watchfire's decisions about an address or network.
     pub fn delete(&self, network: IpNet, replies: &[Reply]) -> Next<()> {
         let value = format!("value={}&origin={ORIGIN}", escaped(&net(network)));
         let scope = scope(network);
-        // The two requests call the same filter by two names.
+        // The two endpoints use different names for the same filter.
         self.remove(format!("{value}&scope={scope}"), format!("{value}&scopes={scope}"), replies)
     }
 
@@ -80,7 +80,7 @@ impl Crowdsec {
         })
     }
 
-    /// Logs on, and goes on with the token and the replies after that.
+    /// Logs in, then calls `then` with the token and the remaining replies.
     fn logged_on<T>(
         &self,
         replies: &[Reply],
@@ -126,7 +126,7 @@ impl Crowdsec {
     }
 }
 
-/// The name of the scenario that is an order's.
+/// Returns the scenario name for an action key.
 fn scenario(key: &Key) -> String {
     format!("{ORIGIN}/{key}")
 }
@@ -135,18 +135,18 @@ fn by_key(key: &Key) -> String {
     format!("scenario={}", escaped(&scenario(key)))
 }
 
-/// What CrowdSec calls one address and several.
+/// Returns the CrowdSec scope for a single address or a range.
 fn scope(network: IpNet) -> &'static str {
     if network.prefix_len() == network.max_prefix_len() { "Ip" } else { "Range" }
 }
 
-/// An address or a key in a query.
+/// Percent-encodes an address or key for a query string.
 fn escaped(text: &str) -> String {
     text.replace('/', "%2F").replace(':', "%3A")
 }
 
 impl Decisions {
-    /// What a list of alerts has in decisions that are in force.
+    /// Parses the active decisions from a list of alerts.
     fn read(reply: &Reply) -> Result<Self, String> {
         if let Some(why) = reply.refusal() {
             return Err(why);
@@ -164,7 +164,7 @@ impl Decisions {
     }
 }
 
-/// The seconds of a duration such as `59m48.25s`, `-25.5ms` or `1h0m0s`.
+/// Parses a Go duration such as `59m48.25s`, `-25.5ms` or `1h0m0s` into seconds.
 fn seconds(duration: &str) -> Option<f64> {
     let (sign, mut rest) = match duration.strip_prefix('-') {
         Some(rest) => (-1.0, rest),
@@ -215,7 +215,7 @@ impl Matter<Decisions, u32> for Put<'_> {
 
     fn change(&self, _: &Decisions) -> Result<Request, String> {
         let (scenario, value, scope) = (scenario(self.key), net(self.network), scope(self.network));
-        // A decision lasts from the end of its alert on.
+        // A decision's duration counts from the end of its alert.
         let now = jiff::Timestamp::from_second(self.now.secs())
             .map_err(|_| "the time is out of range".to_owned())?
             .to_string();

@@ -1,62 +1,62 @@
-//! An order from its beginning to its end, over all actuators that it is for.
+//! Executes one action request across all of its actuators.
 //!
-//! If one of them fails, what the others did before is undone, so that an order is done as a whole
-//! or not at all.
+//! If an actuator fails, the earlier ones are rolled back, so the request is applied completely or
+//! not at all.
 
 use super::{Effect, Error, Next, Reply, Request, Site, Task, tasks};
 use crate::order::Order;
 use crate::safety::Budget;
 use threat::{Text, Timestamp};
 
-/// What an order is taken up for.
+/// The mode in which an action request is executed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Manner {
-    /// To carry it out.
+    /// The first attempt.
     First,
-    /// To carry it out although it may have been done already: whoever was at it is gone.
+    /// A repeat after an interrupted attempt, which may already have taken effect.
     Again,
-    /// To find out what would be done. It is the same but for ending before anything changes.
+    /// A dry run, which follows the same path but stops before any change.
     Dry,
 }
 
-/// What to do next, or how it ended.
+/// The next request of an execution, or its outcome.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// Perform this, and tell what came of it.
+    /// The caller must perform this request and supply the reply.
     Ask(Request),
-    /// It was done, and that was seen.
+    /// The action was applied and verified.
     Done(Vec<Effect>),
-    /// It is undone.
+    /// The action was undone.
     Undone,
-    /// This is what would be done. Nothing was.
+    /// The changes that a dry run would have made.
     Would(Vec<Request>),
-    /// Nothing of it is done, for this reason.
+    /// The action failed and left no effect.
     Failed(String),
-    /// Some of it may be done, for this reason.
+    /// The action may be partly applied.
     Unknown(String),
 }
 
-/// An order that is being carried out or undone.
+/// An action request that is being executed or undone.
 #[derive(Clone)]
 pub struct Errand {
     playbook: Text,
     manner: Manner,
     tasks: Vec<Task>,
-    /// How many tasks are done, or not undone yet.
+    /// Number of tasks that are applied and not yet undone.
     done: usize,
     effects: Vec<Effect>,
     would: Vec<Request>,
-    /// The replies to the task that is under way.
+    /// Replies received for the current task.
     replies: Vec<Reply>,
-    /// Set while it is undone: why, if that is a failure.
+    /// `Some` while undoing. The inner value is the failure that caused a rollback.
     undoing: Option<Option<String>>,
 }
 
 impl Errand {
-    /// Takes up an order of a run of a playbook.
+    /// Prepares to execute an action request from a playbook run.
     ///
     /// # Errors
-    /// Any [`Error`]: nobody can do it.
+    /// Returns an [`Error`] if no actuator can execute it.
     pub fn new(
         playbook: &str,
         order: &Order,
@@ -76,11 +76,11 @@ impl Errand {
         })
     }
 
-    /// Takes up the undoing of an order with the effects that are known of it: none, if it may have
-    /// been done and nobody heard.
+    /// Prepares to undo an action request. `effects` is empty if the outcome of the original
+    /// attempt is unknown.
     ///
     /// # Errors
-    /// Any [`Error`]: nobody can do it any more.
+    /// Returns an [`Error`] if no actuator can undo it.
     pub fn undo(
         playbook: &str,
         order: &Order,
@@ -93,7 +93,7 @@ impl Errand {
         Ok(Self { effects, done, undoing: Some(None), ..errand })
     }
 
-    /// Goes on with the reply to what was asked for last, if anything was.
+    /// Advances the execution with the reply to the previous request, if there was one.
     pub fn step(
         &mut self,
         reply: Option<Reply>,
@@ -113,7 +113,7 @@ impl Errand {
         }
     }
 
-    /// Goes on with the task that is next. Nothing, when there is more to do at once.
+    /// Advances the current task. Returns `None` if the caller should loop again immediately.
     fn advance(&mut self, site: &Site, budget: &mut Budget, now: Timestamp) -> Option<Step> {
         let Some(task) = self.tasks.get(self.done) else {
             return Some(match self.manner {
@@ -152,7 +152,7 @@ impl Errand {
         None
     }
 
-    /// Goes on undoing, the last task first.
+    /// Advances the undo, in reverse task order.
     fn go_back(&mut self) -> Option<Step> {
         let Some(last) = self.done.checked_sub(1) else {
             return Some(match self.undoing.take().flatten() {
@@ -182,7 +182,7 @@ impl Errand {
         self.replies.clear();
     }
 
-    /// A reason with the name of who gives it, where there are several.
+    /// Prefixes `reason` with the current actuator's name if there are several.
     fn told(&self, why: String) -> String {
         match self.tasks.get(self.done) {
             Some(task) if self.tasks.len() > 1 => format!("{}: {why}", task.actuator()),

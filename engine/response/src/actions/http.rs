@@ -1,8 +1,8 @@
-//! Requests to HTTP APIs, as playbooks write them.
+//! HTTP API requests defined by playbooks.
 //!
-//! An API of which nothing is known cannot be read back, so its status is believed; and what it did
-//! is undone by a step of the playbook alone. One that may have been asked already is asked again
-//! only where that does no harm.
+//! An arbitrary API cannot be read back, so its status code is trusted, and only a playbook step
+//! can undo its effects. A request that may already have been sent is repeated only if its method
+//! is idempotent.
 
 use super::{Next, Reply, Request, redact_urls};
 use crate::document::{Http, Target};
@@ -12,29 +12,27 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use std::fmt;
 use std::net::Ipv6Addr;
 
-/// Methods that change nothing.
+/// Methods without side effects.
 const SAFE: [&str; 3] = ["GET", "HEAD", "OPTIONS"];
 
-/// Methods that do the same when they come twice.
+/// Mutating methods that are idempotent.
 const REPEATABLE: [&str; 2] = ["PUT", "DELETE"];
 
-/// Ports at which HTTP without TLS is meant, as other programs that run playbooks take them.
+/// Ports that imply plain HTTP, as in other playbook engines.
 const PLAIN_PORTS: [u16; 2] = [80, 8080];
 
-/// A request that is ready to be sent.
+/// An HTTP request that is ready to send.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Call {
-    /// In capitals.
+    /// Uppercase method name.
     pub method: String,
-    /// With scheme, host and path.
+    /// Absolute URL.
     pub url: String,
-    /// Names and values.
     pub headers: Vec<(String, String)>,
-    /// What is sent.
     pub body: Vec<u8>,
 }
 
-/// Without what may be secret.
+/// Omits anything that may be secret.
 impl fmt::Display for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} {}", self.method, redact_urls(&self.url))
@@ -42,12 +40,12 @@ impl fmt::Display for Call {
 }
 
 impl Call {
-    /// The request of a command for the server that an agent or a target is. The key of its order
-    /// goes with it, for servers that know repeated requests by one. Content in JSON is of the type
-    /// `json` if the playbook does not say otherwise.
+    /// Builds the request for a command and the agent or target `server`. Mutating requests carry
+    /// the action key as an idempotency key. JSON bodies get `json_type` as their content type
+    /// unless the playbook sets one.
     ///
     /// # Errors
-    /// Why it cannot be sent.
+    /// Returns a message if the request is invalid.
     pub fn new(http: &Http, server: &Target, key: &Key, json: &str) -> Result<Self, String> {
         let (method, path) = http
             .request()
@@ -80,14 +78,14 @@ impl Call {
         Ok(call)
     }
 
-    /// Adds a header that the playbook has not set.
+    /// Adds a header unless the playbook has set it.
     fn add(&mut self, name: &str, value: String) {
         if !self.headers.iter().any(|(other, _)| other.eq_ignore_ascii_case(name)) {
             self.headers.push((name.to_owned(), value));
         }
     }
 
-    /// Whether anything may be different afterwards.
+    /// Returns whether the method may have side effects.
     pub fn changes(&self) -> bool {
         !SAFE.contains(&self.method.as_str())
     }
@@ -110,7 +108,8 @@ impl Call {
         parts.fold(redact_urls(error), |error, part| error.replace(part, "…"))
     }
 
-    /// Sends it, and gives what was answered. With `begun` it may have been sent before.
+    /// Sends the request and returns the response body. If `is_retry` is set, it may have been sent
+    /// before.
     pub fn send(&self, begun: bool, replies: &[Reply]) -> Next<String> {
         let is_repeatable = !self.changes() || REPEATABLE.contains(&self.method.as_str());
         match replies.first() {
@@ -120,7 +119,7 @@ impl Call {
             None => Next::Ask(self.request()),
             Some(reply) => match (reply, reply.refusal().map(|why| self.redact(&why))) {
                 (_, None) => Next::Done(reply.text().to_owned()),
-                // A gateway that had no answer in time does not know either.
+                // After a gateway error or timeout, the upstream outcome is also unknown.
                 (Reply::Lost(_) | Reply::Answer { status: 502 | 504, .. }, Some(why))
                     if self.changes() =>
                 {
@@ -132,7 +131,7 @@ impl Call {
     }
 }
 
-/// The URL of a path at a server.
+/// Resolves `path` against the server's address.
 fn url(server: &Target, path: &str) -> Result<String, String> {
     let base = match server.addresses("url").find(|url| !url.is_empty()) {
         Some(url) => url.to_owned(),
@@ -146,7 +145,7 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
     let end = base[scheme..].find('/').map_or(base.len(), |at| scheme + at);
     let (origin, prefix) = base.split_at(end);
     if path.contains("://") {
-        // A path that is a whole URL leads to the same server or nowhere.
+        // An absolute URL must point to the same server.
         let rest =
             path.strip_prefix(origin).filter(|rest| rest.is_empty() || rest.starts_with('/'));
         return rest
@@ -155,7 +154,8 @@ fn url(server: &Target, path: &str) -> Result<String, String> {
     }
     let prefix = prefix.trim_end_matches('/');
     checked(match path {
-        // Some playbooks have the path in the address of the target alone, others in both.
+        // Some playbooks put the path only in the target's address, and others repeat it in the
+        // command.
         "/" => base,
         path if path.starts_with(prefix) => format!("{origin}{path}"),
         path => format!("{origin}{prefix}{path}"),
@@ -172,7 +172,7 @@ fn checked(url: String) -> Result<String, String> {
     }
 }
 
-/// Scheme, host and port of a server that has no URL.
+/// Returns the scheme, host and port for a server that has no URL.
 fn origin(server: &Target) -> Result<Option<String>, String> {
     let Some(host) = host(server)? else { return Ok(None) };
     let host = if host.parse::<Ipv6Addr>().is_ok() { format!("[{host}]") } else { host };
@@ -185,7 +185,7 @@ fn origin(server: &Target) -> Result<Option<String>, String> {
     }))
 }
 
-/// The name or address of a server.
+/// Returns the server's host name or IP address.
 pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     let kinds = ["dname", "ipv4", "ipv6"];
     let Some(host) = kinds.into_iter().find_map(|kind| server.addresses(kind).next()) else {
@@ -197,13 +197,13 @@ pub(super) fn host(server: &Target) -> Result<Option<String>, String> {
     }
 }
 
-/// The port of a server, if it is said.
+/// Returns the server's port, if it is specified.
 pub(super) fn port(server: &Target) -> Result<Option<u16>, String> {
     let port = server.port.as_deref().filter(|port| !port.is_empty());
     port.map(|port| port.parse().map_err(|_| format!("{port:?} is no port"))).transpose()
 }
 
-/// The header with which one logs on.
+/// Returns the `Authorization` header for the server's credentials.
 fn authorization(server: &Target) -> Result<Option<(&'static str, String)>, String> {
     let Some(known) = &server.authentication else { return Ok(None) };
     let value = match (&known.token, &known.username, &known.password) {

@@ -1,9 +1,9 @@
-//! Blocks by Linux' own firewall, in a table of our own.
+//! nftables actuator: blocks traffic in a dedicated table.
 //!
-//! The set `owners` has the key of each order with what it stops or lets through; the other sets
-//! have what rules look up: the union of all that. Everything lapses in the kernel. A change is one
-//! transaction that takes a numbered turn, so that it fails as a whole if another came before; then
-//! the table is read and it is tried again.
+//! The `owners` set maps each action key to its rule. The other sets hold the union of those rules
+//! for packet lookups. All elements expire in the kernel. Each change is one transaction that
+//! increments a generation number (optimistic concurrency control). If another change came first,
+//! the transaction fails as a whole and is retried after rereading the table.
 
 mod batch;
 mod table;
@@ -18,13 +18,13 @@ use batch::Change;
 use serde::{Deserialize, Serialize};
 use table::Table;
 
-/// A firewall of nftables 1.0 or later.
+/// An actuator for nftables 1.0 or later.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Nftables {
-    /// The machine whose firewall it is.
+    /// The machine that runs the firewall.
     pub place: Place,
-    /// The program, with arguments before its own: `["sudo", "-n", "nft"]`.
+    /// The program and its leading arguments, such as `["sudo", "-n", "nft"]`.
     pub program: Vec<String>,
 }
 
@@ -35,12 +35,12 @@ impl Default for Nftables {
 }
 
 impl Nftables {
-    /// Has a ruling in force for so many seconds. Gives how many are left.
+    /// Enforces a rule for `seconds`. Returns the seconds remaining.
     pub fn put(&self, key: &Key, ruling: &Ruling, seconds: u32, replies: &[Reply]) -> Next<u32> {
         settle(&Put { firewall: self, key, ruling, seconds }, &self.place.heard(replies))
     }
 
-    /// For how many seconds the ruling of an order is still in force, if it is.
+    /// Returns the seconds remaining on the action request's rule, or `None` if it is not in force.
     pub fn look(&self, key: &Key, ruling: &Ruling, replies: &[Reply]) -> Next<Option<u32>> {
         match self.place.heard(replies).last().map(Table::read) {
             None => Next::Ask(self.list()),
@@ -49,7 +49,8 @@ impl Nftables {
         }
     }
 
-    /// Takes back the ruling of an order, or of all orders, and leaves those of others in force.
+    /// Removes the rule for `key`, or for all owners if `key` is `None`. Other owners' rules stay
+    /// in force.
     pub fn remove(&self, key: Option<&Key>, ruling: &Ruling, replies: &[Reply]) -> Next<()> {
         settle(&Remove { firewall: self, key, ruling }, &self.place.heard(replies))
     }

@@ -1,4 +1,4 @@
-//! Commands of OpenC2: what they mean to the built-in actuators, and how others are spoken to.
+//! OpenC2 commands: parses them for the built-in actuators and sends them to external ones.
 
 use super::aws;
 use super::http::Call;
@@ -10,70 +10,66 @@ use serde_json::{Value, json};
 use std::net::IpAddr;
 use threat::Timestamp;
 
-/// Profiles of actuators that number their rules: packet filtering, and its earlier name.
+/// Actuator profiles that number their rules: packet filtering and its earlier name.
 const NUMBERING: [&str; 2] = ["pf", "slpf"];
 
-/// The target that names an account. OpenC2 has none, so it is an extension.
+/// Extension target for an account, which OpenC2 does not define.
 const ACCOUNT: &str = "x-watchfire:account";
 
-/// A command that was understood.
+/// A parsed OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Meaning {
-    /// What to do.
     pub action: Action,
-    /// About what.
     pub subject: Subject,
-    /// For how many seconds, if that is said. 0 is over, and can still be undone.
+    /// Duration in seconds, if specified. 0 means already expired, which can still be undone.
     pub seconds: Option<u32>,
 }
 
-/// What to do.
+/// The action of an OpenC2 command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Action {
-    /// Stop or lock it.
+    /// Blocks or locks the subject.
     Deny,
-    /// Let it through.
+    /// Permits the subject.
     Allow,
-    /// Take back what denies it.
+    /// Removes a denial.
     Delete,
-    /// Cut it off from everything.
+    /// Isolates the subject.
     Contain,
-    /// Find something out.
+    /// Retrieves information.
     Ask,
-    /// Something that no built-in actuator does.
+    /// An action that no built-in actuator supports.
     Other,
 }
 
-/// What a command is about.
+/// The target of an OpenC2 command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Subject {
-    /// Traffic.
     Traffic(Traffic),
-    /// An account.
     Account(String),
     /// A host, a domain or a URL.
     Place(Touch),
-    /// An instance of EC2.
+    /// An EC2 instance.
     Instance {
-        /// Such as `i-0123456789abcdef0`.
+        /// The instance ID, such as `i-0123456789abcdef0`.
         id: String,
-        /// The name of the host, if that is said, too.
+        /// The host name, if specified.
         name: Option<String>,
     },
-    /// The number of a rule, or something that is of no concern here.
+    /// A rule number or any other target.
     Other,
 }
 
-/// The command within a message: messages of later versions wrap it.
+/// Returns the command, unwrapping the message envelope used by later versions.
 fn command(message: &Value) -> &Value {
     message.pointer("/body/openc2/request").unwrap_or(message)
 }
 
 impl Meaning {
-    /// What the content of a request means.
+    /// Parses the body of a request.
     ///
     /// # Errors
-    /// Why it is no command, or names something that cannot be.
+    /// Returns a message if the body is not a valid command or has an invalid target.
     pub fn read(content: &str, now: Timestamp) -> Result<Self, String> {
         let message: Value = serde_json::from_str(content)
             .map_err(|error| format!("the command of OpenC2 is no JSON: {error}"))?;
@@ -127,7 +123,7 @@ fn subject(kind: &str, target: &Value) -> Result<Subject, String> {
     })
 }
 
-/// A network, or an address as a network of one.
+/// Parses a network or a single address.
 fn network(text: &str) -> Option<IpNet> {
     let address = text.parse::<IpAddr>().map(IpNet::from).ok();
     address.or_else(|| text.parse().ok()).map(|network| network.trunc())
@@ -148,7 +144,7 @@ fn connection(target: &Value) -> Option<Connection> {
             "src_port" => all.source_port = Some(port()?),
             "dst_port" => all.destination_port = Some(port()?),
             "protocol" => all.protocol = Some(protocol(value.as_str()?)?),
-            // Left out, it would stand for more traffic than was meant.
+            // Ignoring an unknown field would match more traffic than intended.
             _ => return None,
         }
     }
@@ -162,7 +158,7 @@ fn protocol(name: &str) -> Option<Protocol> {
     all.into_iter().find(|protocol| protocol.name().eq_ignore_ascii_case(name))
 }
 
-/// How long a command is to hold: it has a duration or an end, in milliseconds.
+/// Returns the command's duration in seconds, from its `duration` or `stop_time` in milliseconds.
 fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     let args = &command["args"];
     let start = args["start_time"].as_i64().unwrap_or_else(|| now.millis());
@@ -178,16 +174,15 @@ fn seconds(command: &Value, now: Timestamp) -> Result<Option<u32>, String> {
     Ok(Some(u32::try_from(millis.saturating_add(999) / 1_000).unwrap_or(u32::MAX)))
 }
 
-/// What an actuator elsewhere did.
+/// The result of a command sent to an external actuator.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Done {
-    /// By what it is taken back.
     pub trace: Trace,
-    /// All that it answered.
+    /// The full response body.
     pub output: String,
 }
 
-/// Sends a command to an actuator elsewhere.
+/// Sends a command to an external actuator.
 pub fn send(call: &Call, begun: bool, replies: &[Reply]) -> Next<Done> {
     let output = match call.send(begun, replies) {
         Next::Done(output) => output,
@@ -196,7 +191,7 @@ pub fn send(call: &Call, begun: bool, replies: &[Reply]) -> Next<Done> {
         Next::Unknown(why) => return Next::Unknown(why),
     };
     let response = response(&output);
-    // The status of HTTP tells of the message, that of OpenC2 of the command.
+    // The HTTP status covers only the transport. The OpenC2 status covers the command.
     match response["status"].as_u64() {
         Some(200..=299) | None => {}
         Some(102) => return Next::Unknown("the actuator is still at it".to_owned()),
@@ -212,7 +207,7 @@ pub fn send(call: &Call, begun: bool, replies: &[Reply]) -> Next<Done> {
     Next::Done(Done { trace: rule.unwrap_or(Trace::Final), output })
 }
 
-/// What an actuator says of a command, which later versions wrap.
+/// Parses a response, unwrapping the message envelope used by later versions.
 fn response(text: &str) -> Value {
     let mut message: Value = serde_json::from_str(text).unwrap_or_default();
     match message.pointer_mut("/body/openc2/response") {
@@ -221,16 +216,16 @@ fn response(text: &str) -> Value {
     }
 }
 
-/// Takes a rule back that a command made.
+/// Deletes a rule that a command created.
 pub fn undo(call: &Call, profile: &str, number: u64, replies: &[Reply]) -> Next<()> {
-    // Only the actuator itself can say that the rule is gone: a wrong address has this status, too.
+    // Only an OpenC2 404 shows that the rule is gone. An HTTP 404 could also be a wrong URL.
     if replies.first().is_some_and(|reply| response(reply.text())["status"] == 404) {
         return Next::Done(());
     }
     send(&deletion(call, profile, number), false, replies).map(|_| ())
 }
 
-/// The request that takes a rule back, as the one that made it was sent.
+/// Builds the delete request for a rule, in the same format as the original call.
 fn deletion(call: &Call, profile: &str, number: u64) -> Call {
     let mut message: Value = serde_json::from_slice(&call.body).unwrap_or_default();
     let mut request = json!({
@@ -238,7 +233,7 @@ fn deletion(call: &Call, profile: &str, number: u64) -> Call {
         "target": { format!("{profile}:rule_number"): number },
         "args": { "response_requested": "complete" },
     });
-    // The rule is known to the actuator that made it alone.
+    // Only the actuator that created the rule knows it.
     for part in ["actuator", "profile"] {
         if let Some(said) = command(&message).get(part) {
             request[part] = said.clone();
@@ -252,7 +247,7 @@ fn deletion(call: &Call, profile: &str, number: u64) -> Call {
         None => message = request,
     }
     let mut call = Call { body: message.to_string().into_bytes(), ..call.clone() };
-    // It is another request than the one that was sent with the key.
+    // This is a different request, so it must not reuse the idempotency key.
     call.headers.retain(|(name, _)| !name.eq_ignore_ascii_case("idempotency-key"));
     call
 }

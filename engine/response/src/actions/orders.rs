@@ -1,4 +1,4 @@
-//! From an order to what is done for it, and by whom.
+//! Routes an action request to its actuators.
 
 use super::aws::{Aws, Measure};
 use super::http::Call;
@@ -14,47 +14,46 @@ use crate::safety::Touch;
 use serde_json::Value;
 use threat::Timestamp;
 
-/// The type of agents that stand for whatever a site has of a kind.
+/// The agent type that stands for all of a site's actuators in a category.
 const CATEGORY: &str = "security-category";
 
-/// The type of content that is a command of OpenC2.
+/// Content type of an OpenC2 command.
 const OPENC2: &str = "application/openc2+json;version=1.0";
 
-/// Why nobody can do what an order says.
+/// The reason that an action request cannot be executed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// A person does it.
+    /// The command is a manual step.
     #[error("a person does it")]
     Manual,
-    /// Its command is loaded and shown only.
+    /// The command type can be loaded and displayed, but not run.
     #[error("commands of the type {0} cannot be run")]
     Kind(String),
-    /// Lines for the shell of a node are off.
+    /// Local shell commands are disabled.
     #[error("`bash` is off in the configuration of responses")]
     Bash,
-    /// The configuration has nobody for it.
+    /// No actuator is configured for the agent.
     #[error("no actuator is configured for {0}")]
     Nobody(String),
-    /// The actuator does other things.
+    /// The actuator does not support the operation.
     #[error("{actuator} cannot {what}")]
     Cannot {
-        /// Its name.
         actuator: String,
-        /// What was ordered.
+        /// The unsupported operation.
         what: String,
     },
-    /// The order is broken.
+    /// The action request is malformed.
     #[error("{0}")]
     Order(String),
 }
 
-/// What is done for an order: one task for each actuator that it is for. They have effects of their
-/// own, and an order is done when all are.
+/// Returns one task per actuator of an action request. Each task has its own effect, and the
+/// request is complete when all of them are.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Returns an [`Error`] if the request cannot be executed.
 pub fn tasks(order: &Order, site: &Site, now: Timestamp) -> Result<Vec<Task>, Error> {
-    // Some playbooks have the address at the agent, others at its target.
+    // Some playbooks put the address on the agent, and others on its target.
     let with_address = |target: &&Target| !target.address.is_empty();
     let server = order.target.as_ref().filter(with_address).unwrap_or(&order.agent);
     let deed = match &order.command {
@@ -87,7 +86,7 @@ pub fn tasks(order: &Order, site: &Site, now: Timestamp) -> Result<Vec<Task>, Er
     Ok(vec![Task::new(order, order.command.kind(), deed)])
 }
 
-/// The built-in actuators that an agent stands for, with their names. None, if it is one elsewhere.
+/// Returns the named built-in actuators for an agent. The result is empty for an external actuator.
 fn built_in<'a>(agent: &Target, site: &'a Site) -> Result<Vec<(&'a str, &'a Actuator)>, Error> {
     let named = |name: &str| site.actuators.get_key_value(name).map(|(n, a)| (n.as_str(), a));
     if agent.kind != CATEGORY {
@@ -111,7 +110,7 @@ fn built_in<'a>(agent: &Target, site: &'a Site) -> Result<Vec<(&'a str, &'a Actu
     Ok(found)
 }
 
-/// What a built-in actuator does for a command.
+/// Maps a command to an operation of a built-in actuator.
 fn deed(name: &str, actuator: &Actuator, meaning: &Meaning, site: &Site) -> Result<Deed, Error> {
     let cannot = |what: &str| Error::Cannot { actuator: name.to_owned(), what: what.to_owned() };
     let seconds = meaning.seconds.unwrap_or(site.minutes.saturating_mul(60));
@@ -147,7 +146,7 @@ fn deed(name: &str, actuator: &Actuator, meaning: &Meaning, site: &Site) -> Resu
     }
 }
 
-/// What AWS does for a command, or what it cannot.
+/// Maps a command to a VPC change, or describes the unsupported operation.
 fn measure(aws: &Aws, meaning: &Meaning) -> Result<Measure, &'static str> {
     if meaning.seconds.is_some() {
         return Err("let anything lapse: leave out `duration` and `stop_time`, and undo the run");

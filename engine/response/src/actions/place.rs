@@ -1,14 +1,14 @@
-//! Where a program runs: on this machine, or on another by SSH.
+//! Runs programs locally or on a remote machine over SSH.
 
 use super::{Reply, Request};
 use serde::{Deserialize, Serialize};
 use std::borrow::Cow;
 use std::fmt;
 
-/// The exit code with which the SSH client says that the connection failed, at whatever moment.
+/// The exit code of the SSH client for a connection failure at any stage.
 const NO_CONNECTION: i32 = 255;
 
-/// Whether the SSH client says that it never came as far as to run anything.
+/// Returns whether the SSH client failed before it could run the command.
 fn was_refused(errors: &str) -> bool {
     let is_refusal = |line: &str| {
         line.starts_with("ssh: connect to host ")
@@ -19,19 +19,19 @@ fn was_refused(errors: &str) -> bool {
     errors.lines().any(is_refusal)
 }
 
-/// How to log on to another machine. Keys are those that the machine's own SSH client finds.
+/// SSH connection settings. Keys are resolved by the node's own SSH client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Login {
-    /// Its name or address.
+    /// Host name or IP address.
     pub host: String,
-    /// Its port, if it is not 22.
+    /// Defaults to 22.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<u16>,
-    /// The account there.
+    /// The remote user.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
-    /// The file of the private key.
+    /// Path of the private key file.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub identity: Option<String>,
 }
@@ -47,8 +47,8 @@ impl fmt::Display for Login {
 }
 
 impl Login {
-    /// The arguments of OpenSSH's client that run a line there. It asks nobody for a password, and
-    /// speaks to machines alone whose keys are known.
+    /// Returns the OpenSSH arguments that run `line` remotely. The client never prompts for a
+    /// password and connects only to hosts with known keys.
     pub fn argv(&self, line: &str) -> Vec<String> {
         let mut argv: Vec<String> =
             ["ssh", "-T", "-o", "BatchMode=yes", "-o", "StrictHostKeyChecking=yes"]
@@ -62,25 +62,25 @@ impl Login {
         for (option, value) in options {
             argv.extend(value.into_iter().flat_map(|value| [option.to_owned(), value]));
         }
-        // After two hyphens no host is an option.
+        // `--` stops the host from being parsed as an option.
         argv.extend(["--".to_owned(), self.host.clone(), line.to_owned()]);
         argv
     }
 }
 
-/// Where a program runs.
+/// The machine on which a program runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Place {
-    /// On the machine of the node.
+    /// The node's own machine.
     #[default]
     Here,
-    /// On another.
+    /// A remote machine, reached over SSH.
     Ssh(Login),
 }
 
 impl Place {
-    /// The request to run a program there.
+    /// Returns the request that runs a program on this machine.
     pub fn run(&self, argv: Vec<String>, input: String, changes: bool) -> Request {
         match self {
             Self::Here => Request::Program { argv, input, changes },
@@ -90,7 +90,7 @@ impl Place {
         }
     }
 
-    /// Replies as they are meant: over SSH, an exit code can tell of a lost connection.
+    /// Maps SSH connection failures from exit codes to unsent or lost replies.
     pub(super) fn heard<'a>(&self, replies: &'a [Reply]) -> Cow<'a, [Reply]> {
         let heard = |reply: &Reply| match reply {
             Reply::Exit { code: NO_CONNECTION, errors, .. } if was_refused(errors) => {
@@ -106,12 +106,12 @@ impl Place {
     }
 }
 
-/// A line from which a POSIX shell gets exactly these arguments.
+/// Quotes `argv` so that a POSIX shell parses exactly these arguments.
 pub(super) fn quoted(argv: &[String]) -> String {
     argv.iter().map(|argument| quoted_argument(argument)).collect::<Vec<_>>().join(" ")
 }
 
-/// One argument as a POSIX shell reads it back.
+/// Quotes one argument for a POSIX shell.
 pub fn quoted_argument(text: &str) -> String {
     let plain = |c: char| c.is_ascii_alphanumeric() || "-_./:=@%+,".contains(c);
     if !text.is_empty() && text.chars().all(plain) {

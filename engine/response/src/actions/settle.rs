@@ -1,33 +1,36 @@
-//! The shape of most conversations: look, change what is not as it should be, and look again.
+//! The reconciliation loop shared by most actuators: read the state, change it if necessary, and
+//! read it again.
 
 use super::{Next, Reply, Request};
 
-/// How often a change is tried that others came before: as many nodes may act at once.
+/// Maximum attempts for a change that conflicts with concurrent ones. This many nodes may act at
+/// once.
 const TRIES: usize = 8;
 
-/// What a conversation is about. `S` is what a look shows, `T` what is told at the end.
+/// A desired state and the requests that reach it. `S` is the observed state, and `T` is the
+/// result.
 pub(super) trait Matter<S, T> {
-    /// The request that shows how it is.
+    /// Returns the request that reads the current state.
     fn look(&self) -> Request;
-    /// What it showed.
+    /// Parses the reply to that request.
     ///
     /// # Errors
-    /// Why nothing can be told from it.
+    /// Returns a message if the state cannot be determined.
     fn read(&self, reply: &Reply) -> Result<S, String>;
-    /// What to tell if all is as it should be.
+    /// Returns the result if `observed` is the desired state.
     fn settled(&self, seen: &S) -> Option<T>;
-    /// The request that makes it so.
+    /// Returns the request that establishes the desired state.
     ///
     /// # Errors
-    /// Why there is none.
+    /// Returns a message if that is impossible.
     fn change(&self, seen: &S) -> Result<Request, String>;
-    /// Whether somebody else changed so much in between that a refused change is worth another try.
+    /// Returns whether a concurrent change occurred, which makes a rejected change worth retrying.
     fn moved(&self, _before: &S, _after: &S) -> bool {
         false
     }
 }
 
-/// What comes after the replies so far: looks and changes by turns.
+/// Returns the next step, given the replies to alternating reads and changes.
 pub(super) fn settle<S, T>(matter: &impl Matter<S, T>, replies: &[Reply]) -> Next<T> {
     let (earlier, last) = match replies {
         [earlier @ .., last] if earlier.len() % 2 == 0 => (earlier, last),

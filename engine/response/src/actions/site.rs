@@ -1,4 +1,4 @@
-//! What a site acts with.
+//! A site's actuator configuration.
 
 use super::accounts::Accounts;
 use super::aws::Aws;
@@ -9,23 +9,23 @@ use crate::safety::{self, Entry, Policy};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// What a site acts with, and what it protects.
+/// A site's actuators and safety policy.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Site {
-    /// What no response may do.
+    /// Limits that apply to every response.
     pub safety: Policy,
-    /// Built-in actuators by the names that agents of playbooks have.
+    /// Built-in actuators, keyed by the agent names used in playbooks.
     pub actuators: BTreeMap<String, Actuator>,
-    /// Which of them stand for an agent of the type `security-category`: for `firewall`, say. All
-    /// that are named do what is ordered.
+    /// Actuator names for each `security-category` agent, such as `firewall`. All listed actuators
+    /// execute the action.
     pub categories: BTreeMap<String, Vec<String>>,
-    /// For how many minutes something is denied or allowed if a playbook does not say.
+    /// Default duration of a deny or allow rule, in minutes.
     pub minutes: u32,
-    /// For how many minutes at most, whatever a playbook says: a block that everybody has forgotten
-    /// hits whoever has the address by then.
+    /// Maximum duration in minutes, regardless of the playbook. A forgotten block would hit the
+    /// next owner of the address.
     pub longest_minutes: u32,
-    /// Whether playbooks may run lines for a shell on the machines of nodes.
+    /// Whether playbooks may run shell commands on the nodes.
     pub bash: bool,
 }
 
@@ -43,8 +43,7 @@ impl Default for Site {
 }
 
 impl Site {
-    /// The safety policy, with the machines of the actuators and the accounts that log on to them
-    /// among what it protects.
+    /// Returns the safety policy, extended to protect the actuators' hosts and login accounts.
     pub fn policy(&self) -> Policy {
         let mut policy = self.safety.clone();
         for actuator in self.actuators.values() {
@@ -56,10 +55,10 @@ impl Site {
         policy
     }
 
-    /// Refuses a configuration that would fail when it is needed.
+    /// Rejects a configuration that would fail when it is used.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Returns a description of the first problem.
     pub fn check(&self) -> Result<(), String> {
         for (category, names) in &self.categories {
             if let Some(name) = names.iter().find(|name| !self.actuators.contains_key(*name)) {
@@ -91,18 +90,18 @@ impl Site {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "snake_case")]
 pub enum Actuator {
-    /// Linux' own firewall.
+    /// The Linux nftables firewall.
     Nftables(Nftables),
-    /// CrowdSec with its bouncers.
+    /// CrowdSec and its bouncers.
     Crowdsec(Crowdsec),
-    /// Accounts of a Linux machine.
+    /// The local accounts of a Linux machine.
     Accounts(Accounts),
-    /// A VPC of AWS.
+    /// An AWS VPC.
     Aws(Aws),
 }
 
 impl Actuator {
-    /// Where its programs run, if it has any.
+    /// Returns the machine that runs the actuator's programs, if it has any.
     const fn place(&self) -> Option<&Place> {
         match self {
             Self::Nftables(nftables) => Some(&nftables.place),
@@ -111,7 +110,7 @@ impl Actuator {
         }
     }
 
-    /// The machine that it is on, if that is another than the node's.
+    /// Returns the actuator's host if it is remote.
     fn host(&self) -> Option<&str> {
         match (self, self.place()) {
             (Self::Crowdsec(crowdsec), _) => Some(safety::host(&crowdsec.url).unwrap_or_default()),

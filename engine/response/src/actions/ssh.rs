@@ -1,19 +1,17 @@
-//! Lines for shells, on other machines and on this one.
+//! Shell commands, run remotely over SSH or locally.
 //!
-//! Nothing is known of what a line does, so it is taken to change something, its exit code is
-//! believed, and it is never run twice. Variables were quoted when the order was made.
+//! The effect of a command is unknown, so it is treated as mutating, its exit code is trusted, and
+//! it is never run twice. Variables are quoted when the action request is created.
 
 use super::http::{host, port};
 use super::{Login, Next, Place, Reply, Request};
 use crate::document::Target;
 use std::fmt;
 
-/// A line and where it runs.
+/// A shell command and the machine to run it on.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Line {
-    /// Where.
     pub place: Place,
-    /// The line.
     pub text: String,
 }
 
@@ -27,10 +25,11 @@ impl fmt::Display for Line {
 }
 
 impl Login {
-    /// How to log on to the machine that an agent or a target is.
+    /// Builds the login for the machine that an agent or target describes.
     ///
     /// # Errors
-    /// Why that cannot be.
+    /// Returns a message if the address is missing or invalid, or if the credentials include a
+    /// password or token.
     pub fn to(server: &Target) -> Result<Self, String> {
         let host = host(server)?.ok_or("neither agent nor target has an address")?;
         let known = server.authentication.as_ref();
@@ -43,7 +42,7 @@ impl Login {
 }
 
 impl Line {
-    /// Runs it, and gives what it wrote. With `begun` it may have run before.
+    /// Runs the command and returns its output. If `is_retry` is set, it may have run before.
     pub fn run(&self, begun: bool, replies: &[Reply]) -> Next<String> {
         let heard = self.place.heard(replies);
         let Some(reply) = heard.first() else {

@@ -1,4 +1,4 @@
-//! What one actuator does for an order.
+//! One actuator's share of an action request.
 
 use super::accounts::Accounts;
 use super::aws::{Aws, Measure};
@@ -14,7 +14,7 @@ use crate::safety::{Policy, Refusal, Touch};
 use ipnet::IpNet;
 use threat::Timestamp;
 
-/// What one actuator does for an order. It is made of the order again whenever it is needed.
+/// One actuator's share of an action request. It is rebuilt from the request whenever it is needed.
 #[derive(Clone, PartialEq)]
 pub struct Task {
     key: Key,
@@ -24,23 +24,23 @@ pub struct Task {
 
 #[derive(Clone, PartialEq)]
 pub(super) enum Deed {
-    /// Have a ruling in force for so many seconds.
+    /// Enforces an nftables rule for the given seconds.
     Rule(Nftables, Ruling, u32),
-    /// Take back what all orders say of the same.
+    /// Removes an nftables rule for all owners.
     Release(Nftables, Ruling),
-    /// Have a network denied for so many seconds.
+    /// Bans a network in CrowdSec for the given seconds.
     Decide(Crowdsec, IpNet, u32),
-    /// Take back what all orders say of a network.
+    /// Removes all of Watchfire's CrowdSec bans on a network.
     Pardon(Crowdsec, IpNet),
-    /// Lock an account.
+    /// Locks an account.
     Lock(Accounts, String),
-    /// Have a measure in force in a VPC until it is undone.
+    /// Applies a VPC change until it is undone.
     Aws(Aws, Measure),
-    /// Send a request.
+    /// Sends an HTTP request.
     Call(Call),
-    /// Send a command of OpenC2.
+    /// Sends an OpenC2 command.
     OpenC2(Call, Meaning),
-    /// Run a line in a shell.
+    /// Runs a shell command.
     Line(Line),
 }
 
@@ -53,21 +53,21 @@ impl Task {
         &self.deed
     }
 
-    /// The key of its order.
+    /// Returns the key of the action request.
     pub const fn key(&self) -> &Key {
         &self.key
     }
 
-    /// Who does it, by the name of the site's configuration or the type of the command.
+    /// Returns the actuator's configured name, or the command type for an external actuator.
     pub fn actuator(&self) -> &str {
         &self.actuator
     }
 
-    /// Whether the safety policy has something against it. What is in a request to an unknown API,
-    /// or in a line for a shell, cannot be told.
+    /// Checks the task against the safety policy. Generic HTTP requests and shell commands are
+    /// opaque and always pass.
     ///
     /// # Errors
-    /// Any [`Refusal`] of the policy.
+    /// Returns a [`PolicyViolation`] if the policy forbids the task.
     pub fn check(&self, policy: &Policy) -> Result<(), Refusal> {
         let check_host = |name: &String| policy.check(&Touch::Host(name.as_str().into()));
         match &self.deed {
@@ -92,8 +92,8 @@ impl Task {
         }
     }
 
-    /// Does it, and gives its effect when that was seen. With `begun` a request that changes
-    /// something may have been sent already.
+    /// Applies the task and returns its effect once it is verified. If `is_retry` is set, a
+    /// mutating request may already have been sent.
     pub fn act(
         &self,
         policy: &Policy,
@@ -157,7 +157,7 @@ impl Task {
         Effect { key, actuator, says, lapses: None, trace, output: String::new() }
     }
 
-    /// Whether its effect is still there.
+    /// Returns whether the effect is still in force.
     pub fn look(&self, replies: &[Reply]) -> Next<bool> {
         match &self.deed {
             Deed::Rule(nftables, ruling, _) => {
@@ -172,8 +172,8 @@ impl Task {
         }
     }
 
-    /// Undoes its effect, and nothing that others did. Without one, it may have been done and
-    /// nobody heard.
+    /// Undoes this task's effect without affecting other owners. `effect` is `None` if the original
+    /// outcome is unknown.
     pub fn undo(&self, effect: Option<&Effect>, replies: &[Reply]) -> Next<()> {
         match (&self.deed, effect.map(|effect| &effect.trace)) {
             (Deed::Rule(nftables, ruling, _), _) => {

@@ -1,4 +1,5 @@
-//! What tests of conversations have in common, and a network namespace for those with real parts.
+//! Shared helpers for actuator tests, including a network namespace for tests that run real
+//! programs.
 
 use super::{Next, Reply, Request};
 use crate::order::Key;
@@ -6,10 +7,10 @@ use std::io::Write;
 use std::process::{Command, Stdio};
 use std::sync::atomic::{AtomicU32, Ordering};
 
-/// Requests after which a conversation is taken for endless.
+/// Number of requests after which an operation is assumed to loop forever.
 const ENDLESS: usize = 50;
 
-/// Leads a conversation to its end.
+/// Drives an operation to completion.
 pub fn converse<T>(
     next: impl Fn(&[Reply]) -> Next<T>,
     mut perform: impl FnMut(&Request) -> Reply,
@@ -24,22 +25,21 @@ pub fn converse<T>(
     panic!("no end after {ENDLESS} requests")
 }
 
-/// The key of an order.
+/// Returns an action key derived from `word`.
 pub fn key(word: &str) -> Key {
     Key::of(&[word])
 }
 
-/// A program that succeeded.
+/// Returns the reply of a successful program.
 pub fn wrote(output: &str) -> Reply {
     Reply::Exit { code: 0, output: output.into(), errors: String::new() }
 }
 
-/// A program that failed.
+/// Returns the reply of a failed program.
 pub fn failed(errors: &str) -> Reply {
     Reply::Exit { code: 1, output: String::new(), errors: errors.into() }
 }
 
-/// Runs a program.
 pub fn run(argv: &[String], input: &str) -> Reply {
     let mut command = Command::new(&argv[0]);
     command.args(&argv[1..]).stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
@@ -47,7 +47,7 @@ pub fn run(argv: &[String], input: &str) -> Reply {
         Ok(child) => child,
         Err(error) => return Reply::Unsent(error.to_string()),
     };
-    // A program that does not read its input has ended before.
+    // The program may exit without reading its input.
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let output = child.wait_with_output().unwrap();
     Reply::Exit {
@@ -57,23 +57,21 @@ pub fn run(argv: &[String], input: &str) -> Reply {
     }
 }
 
-/// A folder of a test's own, which goes with it.
+/// A temporary directory that is removed on drop.
 pub struct Folder(String);
 
 impl Folder {
-    /// A new one.
     pub fn new() -> Self {
         let made = run(&["mktemp".into(), "-d".into()], "");
         assert_eq!(made.refusal(), None);
         Self(made.text().trim().to_owned())
     }
 
-    /// Where it is.
     pub fn root(&self) -> &str {
         &self.0
     }
 
-    /// Where something in it is.
+    /// Returns the path of `name` inside the directory.
     pub fn path(&self, name: &str) -> String {
         format!("{}/{name}", self.0)
     }
@@ -85,11 +83,12 @@ impl Drop for Folder {
     }
 }
 
-/// A network namespace of a test's own, which goes with it.
+/// A network namespace that is removed on drop.
 pub struct Namespace(String);
 
 impl Namespace {
-    /// One in which a program can be run. `None`, with a word, where that cannot be.
+    /// Creates a namespace in which `program` can run. Prints a skip message and returns `None` if
+    /// that is impossible.
     pub fn with(program: &str) -> Option<Self> {
         static COUNT: AtomicU32 = AtomicU32::new(0);
         let number = COUNT.fetch_add(1, Ordering::Relaxed);
@@ -105,15 +104,15 @@ impl Namespace {
         why.is_none().then_some(namespace)
     }
 
-    /// The arguments that run a program in it.
+    /// Prefixes `argv` so that it runs in the namespace.
     pub fn argv(&self, argv: &[&str]) -> Vec<String> {
         ["ip", "netns", "exec", &self.0].iter().chain(argv).map(|w| (*w).to_owned()).collect()
     }
 
-    /// Performs a request to run a program.
+    /// Performs a program request.
     pub fn perform(&self, request: &Request) -> Reply {
         let Request::Program { argv, input, .. } = request else { panic!("{request} is none") };
-        // Nothing is ever run outside of the namespace.
+        // Never run anything outside the namespace.
         assert_eq!(argv[..4], self.argv(&[]));
         run(argv, input)
     }

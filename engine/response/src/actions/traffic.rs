@@ -1,30 +1,28 @@
-//! What a firewall may be told to stop or to let through.
+//! Firewall rules and the traffic that they match.
 
 use crate::safety::{Policy, Refusal, Touch};
 use ipnet::{IpNet, Ipv4Net};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// What is done with traffic.
+/// The firewall action for matching traffic.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// It is let through, whatever else is denied by the same actuator. Others still decide.
+    /// Accepts the traffic, overriding denials in the same actuator. Other firewalls still apply.
     Allow,
-    /// It is dropped, also that of connections which are open.
+    /// Drops the traffic, including that of established connections.
     Deny,
 }
 
-/// What an order says of traffic.
+/// A firewall rule.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Ruling {
-    /// What is done with it.
     pub verdict: Verdict,
-    /// Which it is.
     pub traffic: Traffic,
 }
 
-/// As it is told and found again: `deny 203.0.113.7`.
+/// Formats as `deny 203.0.113.7`. This text also identifies the rule in the firewall.
 impl fmt::Display for Ruling {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let verdict = match self.verdict {
@@ -35,47 +33,39 @@ impl fmt::Display for Ruling {
     }
 }
 
-/// Traffic by its ends.
+/// The traffic that a rule matches.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Traffic {
-    /// All from and to the addresses of a network, or one address.
+    /// All traffic from and to a network or a single address.
     Network(IpNet),
-    /// Some, of IPv4.
+    /// Matching IPv4 connections.
     Connection(Connection),
 }
 
-/// Traffic of IPv4 in one direction. A part that is not there stands for all.
+/// IPv4 traffic in one direction. Fields that are `None` match anything.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Connection {
-    /// Who sends.
     pub source: Option<Ipv4Net>,
-    /// From which port.
     pub source_port: Option<u16>,
-    /// Who receives.
     pub destination: Option<Ipv4Net>,
-    /// On which port.
     pub destination_port: Option<u16>,
-    /// By which protocol.
     pub protocol: Option<Protocol>,
 }
 
-/// A protocol that a connection may be told by.
+/// An IP protocol that a rule can match.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Protocol {
-    /// TCP.
     Tcp,
-    /// UDP.
     Udp,
     /// ICMP, which has no ports.
     Icmp,
-    /// SCTP.
     Sctp,
 }
 
 impl Protocol {
-    /// Its name in OpenC2 and nftables.
+    /// Returns the name used by OpenC2 and nftables.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Tcp => "tcp",
@@ -86,8 +76,8 @@ impl Protocol {
     }
 }
 
-/// As it is told and found again: `203.0.113.7`, `203.0.113.0/24` or
-/// `tcp 203.0.113.7:* to 10.0.0.1:22`.
+/// Formats as `203.0.113.7`, `203.0.113.0/24` or `tcp 203.0.113.7:* to 10.0.0.1:22`. This text also
+/// identifies the rule in the firewall.
 impl fmt::Display for Traffic {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
@@ -107,7 +97,7 @@ impl fmt::Display for Traffic {
     }
 }
 
-/// A network, or its address if it has one alone.
+/// Formats a network, omitting the prefix length for a single address.
 pub(super) fn net(network: IpNet) -> String {
     match network.prefix_len() == network.max_prefix_len() {
         true => network.addr().to_string(),
@@ -116,12 +106,12 @@ pub(super) fn net(network: IpNet) -> String {
 }
 
 impl Traffic {
-    /// Whether the safety policy lets it be denied or allowed. Of a connection that is denied, one
-    /// end is enough that may be cut off: an attacker may be kept from a gateway, and a gateway
-    /// from nobody.
+    /// Checks whether the safety policy permits `verdict` for this traffic. Denying a connection
+    /// requires only one end that may be blocked, so an attacker can be cut off from a protected
+    /// gateway, but the gateway cannot be cut off from everything.
     ///
     /// # Errors
-    /// Any [`Refusal`] of the policy.
+    /// Returns a [`PolicyViolation`] if the policy forbids the rule.
     pub fn check(&self, policy: &Policy, verdict: Verdict) -> Result<(), Refusal> {
         let check = |network: IpNet| match verdict {
             Verdict::Deny => policy.check(&Touch::Network(network)),
@@ -131,7 +121,7 @@ impl Traffic {
             Self::Network(network) => return check(*network),
             Self::Connection(connection) => connection,
         };
-        // An end that is not named stands for all addresses, which is too many.
+        // An unspecified end matches all addresses, which exceeds the size limit.
         let end = |end: Option<Ipv4Net>| check(end.unwrap_or_default().into());
         match (end(connection.source), end(connection.destination)) {
             (Ok(()), _) | (_, Ok(())) => Ok(()),

@@ -1,4 +1,4 @@
-//! What a task does, for people who decide whether it may.
+//! Human-readable task descriptions for approvers.
 
 use super::Task;
 use super::aws::Measure;

@@ -1,10 +1,11 @@
-//! Whether steps lead where they should: to steps that are there, past no step, and to an end.
+//! Control flow checks: every edge leads to an existing step, every step is reachable, and every
+//! path ends.
 
 use super::{Findings, Grade, pointer};
 use crate::document::{Id, Kind, Playbook};
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Adds what is wrong between steps.
+/// Reports problems in the step graph.
 pub fn check(playbook: &Playbook, dialect: Grade, findings: &mut Findings) {
     start(playbook, findings);
     for (id, step) in &playbook.workflow {
@@ -38,7 +39,7 @@ pub fn check(playbook: &Playbook, dialect: Grade, findings: &mut Findings) {
     }
 }
 
-/// The steps that a playbook itself names.
+/// Returns the playbook's entry points.
 fn starts(playbook: &Playbook) -> Vec<&Id> {
     playbook.workflow_exception.iter().chain([&playbook.workflow_start]).collect()
 }
@@ -55,7 +56,7 @@ fn start(playbook: &Playbook, findings: &mut Findings) {
     }
 }
 
-/// The steps that some steps lead to, and these.
+/// Returns the steps reachable from `from`, including those steps themselves.
 pub fn reached<'a>(playbook: &'a Playbook, from: Vec<&'a Id>) -> BTreeSet<&'a Id> {
     let (mut reached, mut open) = (BTreeSet::new(), from);
     while let Some(id) = open.pop() {
@@ -66,8 +67,9 @@ pub fn reached<'a>(playbook: &'a Playbook, from: Vec<&'a Id>) -> BTreeSet<&'a Id
     reached
 }
 
-/// Steps that lead back to themselves would never end: only a while step repeats. What is left once
-/// steps without a way in or out are taken away, again and again, lies on circles or between them.
+/// Reports cycles, which would never terminate because only a while step may repeat. After
+/// repeatedly removing steps with no incoming or no outgoing edge, the remaining steps lie on or
+/// between cycles.
 fn circles(playbook: &Playbook, findings: &mut Findings) {
     let mut left: BTreeMap<&Id, Vec<&Id>> = BTreeMap::new();
     for (id, step) in &playbook.workflow {

@@ -1,9 +1,9 @@
-//! Where in a JSON text each value stands, which a parser does not tell.
+//! Maps JSON pointers to source positions, which the JSON parser does not provide.
 
 use super::{Found, Problem};
 use std::collections::BTreeMap;
 
-/// The places of all values of a text, by their JSON pointers.
+/// The byte offset of every value in a JSON text, keyed by JSON pointer.
 pub struct Positions<'a> {
     text: &'a str,
     starts: BTreeMap<String, usize>,
@@ -11,19 +11,20 @@ pub struct Positions<'a> {
 }
 
 impl<'a> Positions<'a> {
-    /// Those of a text that a parser accepted; of another one, any.
+    /// Indexes `text`. The positions are meaningful only for valid JSON.
     pub fn of(text: &'a str) -> Self {
         let mut positions = Self { text, starts: BTreeMap::new(), twice: Vec::new() };
         positions.value(0, &mut String::new());
         positions
     }
 
-    /// What stands in an object more than once.
+    /// Returns the pointers of duplicate object keys.
     pub fn twice(&self) -> &[String] {
         &self.twice
     }
 
-    /// The problem with its line and column; what is absent is missed in what would hold it.
+    /// Resolves a problem's line and column. A missing value is reported at its nearest existing
+    /// parent.
     pub fn place(&self, found: Found) -> Problem {
         let mut at = found.pointer.as_str();
         let start = loop {
@@ -55,7 +56,7 @@ impl<'a> Positions<'a> {
         at
     }
 
-    /// The end of the string that begins at `at`.
+    /// Returns the end of the string that starts at `at`.
     fn string(&self, mut at: usize) -> usize {
         at += 1;
         while !matches!(self.byte(at), b'"' | 0) {
@@ -70,8 +71,8 @@ impl<'a> Positions<'a> {
         }
     }
 
-    /// Reads the value at `at` and gives its end. It goes as deep as the parser went, which has a
-    /// limit.
+    /// Indexes the value at `at` and returns its end. The recursion is bounded by the JSON parser's
+    /// depth limit.
     fn value(&mut self, at: usize, pointer: &mut String) -> usize {
         let at = self.blank(at);
         let (close, object) = match self.byte(at) {

@@ -1,4 +1,4 @@
-//! The schema of CACAO 2.0, and its complaints in plain words.
+//! Validates against the CACAO 2.0 schema and rewrites its errors as readable messages.
 
 use super::{Findings, Grade, PROBLEMS, pointer};
 use jsonschema::error::{TypeKind, ValidationErrorKind as Wrong};
@@ -7,15 +7,15 @@ use serde_json::Value;
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-/// The schema, by OASIS; `schemas/README.md` says where it comes from.
+/// The OASIS schema. See `schemas/README.md` for its source.
 const SCHEMA: &str = include_str!("../../schemas/cacao-2.0.json");
 
-/// How much two names may differ for one to be taken for a slip of the other.
+/// Maximum edit distance at which a name is treated as a typo of a known one.
 const SLIP: usize = 3;
 
 struct Schema {
     validator: Validator,
-    /// All properties that the schema knows.
+    /// All property names in the schema.
     names: BTreeSet<String>,
 }
 
@@ -38,7 +38,7 @@ fn collect(schema: &Value, names: &mut BTreeSet<String>) {
     }
 }
 
-/// Adds what breaks the schema.
+/// Reports schema violations.
 pub fn check(value: &Value, grade: Grade, findings: &mut Findings) {
     let Some(schema) = &*CACAO else {
         findings.add(Grade::Error, String::new(), "the schema of playbooks cannot be read");
@@ -54,7 +54,8 @@ pub fn check(value: &Value, grade: Grade, findings: &mut Findings) {
                 }
             }
             kind => {
-                // What keeps a playbook from being read is no matter of style.
+                // These violations can prevent deserialization, so they are not just a matter of
+                // style.
                 let kept = matches!(
                     kind,
                     Wrong::Required { .. } | Wrong::Type { .. } | Wrong::Maximum { .. }
@@ -68,7 +69,7 @@ pub fn check(value: &Value, grade: Grade, findings: &mut Findings) {
     }
 }
 
-/// What to do about a name that belongs nowhere.
+/// Returns the message for an unexpected property.
 fn unknown(schema: &Schema, place: &str, name: &str) -> String {
     let holder = place.rsplit('/').next().unwrap_or_default();
     match holder {
@@ -99,7 +100,7 @@ fn unknown(schema: &Schema, place: &str, name: &str) -> String {
     }
 }
 
-/// An error of the schema for people.
+/// Formats a schema error for users.
 fn told(error: &ValidationError<'_>) -> String {
     match error.kind() {
         Wrong::Required { property } => {

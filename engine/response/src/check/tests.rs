@@ -5,7 +5,7 @@ fn id(kind: &str, n: u32) -> String {
     format!("{kind}--00000000-0000-4000-8000-{n:012}")
 }
 
-/// A playbook that is right.
+/// Returns a valid playbook.
 fn playbook() -> Value {
     json!({
         "type": "playbook", "spec_version": "cacao-2.0", "id": id("playbook", 1), "name": "Block",
@@ -37,7 +37,7 @@ fn playbook() -> Value {
     })
 }
 
-/// The problems of that playbook after a change, as grade and text at a pointer.
+/// Applies `change` to the valid playbook and returns its problems as level, pointer and message.
 fn problems(change: impl Fn(&mut Value)) -> Vec<(Grade, String, String)> {
     let mut playbook = playbook();
     change(&mut playbook);

@@ -1,5 +1,5 @@
-//! Whether what is written in steps can be used: variables, conditions, requests and references to
-//! agents and targets.
+//! Checks the contents of steps: variables, conditions, requests, and references to agents and
+//! targets.
 
 use super::flow::reached;
 use super::{Findings, Grade, pointer};
@@ -9,7 +9,7 @@ use crate::values::{self, Seen};
 use serde_json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Adds what is wrong in variables and steps.
+/// Reports problems in variables and step contents.
 pub fn check(playbook: &Playbook, dialect: Grade, findings: &mut Findings) {
     variables(&playbook.playbook_variables, &["playbook_variables"], dialect, findings);
     let seen = seen(playbook);
@@ -50,8 +50,8 @@ fn variables(all: &Variables, place: &[&str], dialect: Grade, findings: &mut Fin
     }
 }
 
-/// The steps whose variables each step sees beside its own: those whose branch it is in, whichever
-/// way leads to it.
+/// Returns, for each step, the enclosing steps whose variables it can see on every path that
+/// reaches it.
 fn seen(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
     let starts = playbook.workflow_exception.iter().chain([&playbook.workflow_start]);
     let mut around: BTreeMap<&Id, BTreeSet<&Id>> = starts.map(|id| (id, BTreeSet::new())).collect();
@@ -66,7 +66,7 @@ fn seen(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
             }
             let known = around.get(way.to);
             let both = known.map_or_else(|| inner.clone(), |known| known & &inner);
-            // Sets only become smaller, so this ends.
+            // Terminates because the sets only shrink.
             if known != Some(&both) {
                 around.insert(way.to, both);
                 open.push(way.to);
@@ -76,7 +76,7 @@ fn seen(playbook: &Playbook) -> BTreeMap<&Id, BTreeSet<&Id>> {
     around
 }
 
-/// A step that is being checked.
+/// The validation context of one step.
 struct Checked<'a, 'f> {
     playbook: &'a Playbook,
     id: &'a Id,
@@ -132,7 +132,7 @@ impl Checked<'_, '_> {
         }
     }
 
-    /// Variables that are used must be declared.
+    /// Reports each of `names` that is not declared.
     fn used(&mut self, property: &str, names: &[String]) {
         for name in names {
             if self.sees(name).is_none() {
@@ -171,7 +171,8 @@ impl Checked<'_, '_> {
         }
     }
 
-    /// A loop whose condition nothing changes runs until it is cut off.
+    /// Reports a loop whose body never changes its condition, because it would run until the
+    /// iteration limit.
     fn repetition(&mut self, names: &[String], first: &Id) {
         let playbook = self.playbook;
         let body = reached(playbook, vec![first]);

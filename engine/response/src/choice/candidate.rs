@@ -1,4 +1,4 @@
-//! What a playbook says of itself that it can be chosen by.
+//! The playbook metadata used for selection.
 
 use super::Case;
 use crate::document::{EXTENSION, Playbook};
@@ -6,44 +6,43 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use threat::{ThreatClass, Timestamp};
 
-/// What the author of a playbook states of it, in `playbook_extensions`.
+/// The author's estimates for a playbook, from `playbook_extensions`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Claims {
-    /// The share of runs that succeed, from 0 to 1. A playbook without it is never chosen: a guess
-    /// of ours would be worse than its author's.
+    /// Success rate from 0 to 1. A playbook without one is never selected, because a default would
+    /// be worse than the author's estimate.
     pub success: f64,
-    /// The minutes that half of all runs take at most.
+    /// Median run time in minutes.
     #[serde(default = "minutes")]
     pub minutes: f64,
-    /// The hours that analysts spend on a run.
+    /// Analyst hours per run.
     #[serde(default)]
     pub hours: f64,
-    /// The threats that it is for; all, if none is named.
+    /// The finding classes that the playbook handles. Empty means all.
     #[serde(default)]
     pub classes: BTreeSet<ThreatClass>,
 }
 
-/// What a run of a few automatic steps takes.
+/// Default median run time: that of a few automatic steps.
 const fn minutes() -> f64 {
     5.0
 }
 
-/// A playbook that may be chosen.
+/// A playbook considered for selection.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Candidate {
-    /// Its id.
+    /// The playbook ID.
     pub playbook: String,
-    /// What running it may do to the organisation, from 0 to 100.
+    /// Potential business impact of running it, from 0 to 100.
     pub impact: u8,
-    /// What its author states.
     pub claims: Claims,
-    /// Why it cannot be chosen for any case, such as that nobody is configured to act for it.
+    /// The reason that it is ineligible for every case, such as a missing actuator.
     pub obstacle: Option<String>,
 }
 
 impl Candidate {
-    /// A playbook as it stands now.
+    /// Evaluates a playbook's eligibility at time `now`.
     pub fn new(playbook: &Playbook, now: Timestamp) -> Self {
         let said = playbook.playbook_extensions.get(EXTENSION);
         let claims = said.map(Claims::deserialize);
@@ -78,12 +77,12 @@ impl Candidate {
         }
     }
 
-    /// Whether its author means it for such threats.
+    /// Returns whether the playbook handles findings of `class`.
     pub fn is_for(&self, class: ThreatClass) -> bool {
         self.claims.classes.is_empty() || self.claims.classes.contains(&class)
     }
 
-    /// Why it cannot be chosen for a case, if it cannot.
+    /// Returns the reason that the playbook is ineligible for `case`, if any.
     pub(super) fn obstacle(&self, case: &Case) -> Option<String> {
         let limit = case.criticality.impact();
         if let Some(why) = &self.obstacle {

@@ -1,26 +1,25 @@
-//! How long a playbook takes: its author's word, moved by the runs that there were.
+//! Log-normal estimate of a playbook's run time, using the author's median as the prior.
 
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// How many runs the author's word counts for.
+/// Weight of the author's estimate, in runs.
 const PRIOR_RUNS: f64 = 4.0;
 
-/// The spread of logarithms that is expected before there are runs, times their number.
+/// Prior variance of the log duration, multiplied by the prior's weight in runs.
 const PRIOR_SPREAD: f64 = 1.96;
 
-/// Standard deviations below which nine of ten values are.
+/// The z-score of the 90th percentile.
 const NINE_OF_TEN: f64 = 1.28;
 
-/// Parts of a unit in which logarithms are summed: whole numbers have the same sum in any order.
+/// Fixed-point scale for summing logarithms. Integer sums are independent of order.
 const PARTS: f64 = 1e6;
 
-/// How long a run takes, in minutes.
+/// The estimated run time, in minutes.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Duration {
-    /// Half of all runs take less.
     pub median: f64,
-    /// Nine of ten runs take less.
+    /// The 90th percentile.
     pub most: f64,
 }
 
@@ -30,7 +29,7 @@ impl fmt::Display for Duration {
     }
 }
 
-/// The durations of earlier runs, as sums of their logarithms.
+/// Sufficient statistics of the log durations of earlier runs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub(super) struct Durations {
     runs: i64,
@@ -39,7 +38,7 @@ pub(super) struct Durations {
 }
 
 impl Durations {
-    /// Adds a run, or takes one back with `runs` −1.
+    /// Adds a run, or removes one if `runs` is −1.
     pub fn add(&mut self, seconds: u32, runs: i64) {
         let log = ((f64::from(seconds.max(1)) / 60.0).ln() * PARTS).round() as i64;
         self.runs += runs;
@@ -47,12 +46,12 @@ impl Durations {
         self.squares += i128::from(runs) * i128::from(log) * i128::from(log);
     }
 
-    /// What is to be expected of a playbook whose author states a median.
+    /// Returns the posterior estimate, given the author's median in minutes.
     pub fn expected(&self, stated: f64) -> Duration {
         let (runs, stated_log) = (self.runs as f64, stated.ln());
         let (sum, squares) = (self.sum as f64 / PARTS, self.squares as f64 / (PARTS * PARTS));
         let weight = PRIOR_RUNS + runs;
-        // Of the logarithms of how many times as long as stated a run took.
+        // Sums over the logarithm of the ratio of actual to stated duration.
         let sum_of_ratios = sum - runs * stated_log;
         let squares_of_ratios = squares - 2.0 * stated_log * sum + runs * stated_log * stated_log;
         let mean = sum_of_ratios / weight;

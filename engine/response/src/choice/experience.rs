@@ -1,7 +1,7 @@
-//! What came of earlier runs, and the chance that follows from it.
+//! Run outcomes and the success probabilities derived from them.
 //!
-//! Outcomes are records that nodes exchange: they may come in any order and more than once, and
-//! give the same sums to the last bit.
+//! Nodes replicate outcomes as a CRDT: they may arrive in any order and more than once, and still
+//! produce bit-identical sums.
 
 use super::duration::{Duration, Durations};
 use super::{Case, Criticality};
@@ -10,54 +10,51 @@ use std::collections::BTreeMap;
 use std::fmt;
 use threat::{Text, ThreatClass, Timestamp};
 
-/// Outcomes that are kept: at a hundred responses a day, those of more than a year.
+/// Maximum number of retained outcomes: more than a year at a hundred responses per day.
 const OUTCOMES: usize = 50_000;
 
-/// Days after which an outcome counts half.
+/// Half-life of an outcome's weight, in days.
 const HALF_LIFE: i64 = 90;
 
-/// Parts of a run in which weights are summed: whole numbers have the same sum in any order.
+/// Fixed-point scale for summing weights. Integer sums are independent of order.
 const PARTS: f64 = 1e9;
 
-/// How many runs the word of a playbook's author counts for.
+/// Weight of the author's estimate, in runs.
 const STATED: f64 = 6.0;
 
-/// How many runs all that is known from less similar cases counts for, at most.
+/// Maximum weight of the evidence from less similar cases, in runs.
 const OTHERS: f64 = 10.0;
 
-/// What came of a run.
+/// The recorded outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Outcome {
-    /// When this was said. Of two words on one run the later counts.
+    /// Time of the report. The latest report for a run wins.
     pub said: Timestamp,
-    /// When the run began.
+    /// Start time of the run.
     pub at: Timestamp,
-    /// Which run it was.
+    /// The run ID.
     pub run: Text,
-    /// The id of its playbook.
+    /// The playbook ID.
     pub playbook: String,
-    /// The kind of threat.
     pub class: ThreatClass,
-    /// What depended on it.
     pub criticality: Criticality,
-    /// Where.
     pub region: Text,
-    /// Whether the threat was ended by it.
+    /// Whether the run ended the attack.
     pub success: bool,
-    /// How long it took.
+    /// Duration of the run.
     pub seconds: u32,
 }
 
-/// The chance that a playbook succeeds.
+/// The estimated success probability of a playbook.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Chance {
     /// From 0 to 1.
     pub mean: f64,
-    /// Its standard deviation.
+    /// Standard deviation of the estimate.
     pub spread: f64,
-    /// How many runs there were in such cases.
+    /// Number of runs with the same class, criticality and region.
     pub runs: i64,
-    /// How many there were against such threats at all.
+    /// Number of runs with the same finding class.
     pub runs_of_class: i64,
 }
 
@@ -76,17 +73,17 @@ fn runs(number: i64) -> String {
     if number == 1 { "1 run".to_owned() } else { format!("{number} runs") }
 }
 
-/// Runs of one half-life in one kind of case.
+/// The runs of one half-life period for one kind of case.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 struct Tally {
     runs: i64,
-    /// The runs, each as many times as one of the first day as it is younger than that.
+    /// Sum of the run weights, which grow exponentially from 1 on the period's first day.
     weight: i64,
-    /// The same of those that succeeded.
+    /// Sum of the weights of successful runs.
     successes: i64,
 }
 
-/// Runs and successes, each weighted by its age.
+/// Age-weighted counts of runs and successes.
 #[derive(Clone, Copy, Debug, Default)]
 struct Counted {
     runs: f64,
@@ -100,20 +97,20 @@ impl Counted {
     }
 }
 
-/// Tallies by half-life, criticality and region.
+/// Tallies by half-life period, criticality and region.
 type Tallies = BTreeMap<(i64, Criticality, Text), Tally>;
 
-/// All outcomes that are known.
+/// All known outcomes and their aggregates.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Experience {
-    /// By the time and name of their run, so that the oldest go first.
+    /// Keyed by run start time and ID, so that the oldest are evicted first.
     outcomes: BTreeMap<(Timestamp, Text), Outcome>,
     tallies: BTreeMap<String, BTreeMap<ThreatClass, Tallies>>,
     durations: BTreeMap<String, Durations>,
 }
 
 impl Experience {
-    /// Learns an outcome. Whether it was new.
+    /// Merges an outcome and returns whether it changed the state.
     pub fn learn(&mut self, outcome: Outcome) -> bool {
         let key = (outcome.at, outcome.run.clone());
         let known = self.outcomes.get(&key);
@@ -137,12 +134,12 @@ impl Experience {
         true
     }
 
-    /// All outcomes, the oldest first.
+    /// Returns all outcomes, oldest first.
     pub fn outcomes(&self) -> impl Iterator<Item = &Outcome> {
         self.outcomes.values()
     }
 
-    /// Counts an outcome, or takes it back.
+    /// Adds an outcome to the aggregates, or removes it if `is_new` is false.
     fn count(&mut self, outcome: &Outcome, is_new: bool) {
         let runs = if is_new { 1 } else { -1 };
         let durations = self.durations.entry(outcome.playbook.clone()).or_default();
@@ -158,15 +155,16 @@ impl Experience {
         tally.successes += if outcome.success { weight } else { 0 };
     }
 
-    /// The chance that a playbook succeeds in a case, if its author states `stated`. What is known
-    /// from other criticalities, and then from other regions, is where the next step begins.
+    /// Estimates a playbook's success probability in `case`. The author's `stated` rate is updated
+    /// with runs at other criticalities, then in other regions, then in matching cases. Each
+    /// posterior is the prior of the next level.
     pub fn chance(&self, playbook: &str, case: &Case, stated: f64, now: Timestamp) -> Chance {
         let tallies = self.tallies.get(playbook).and_then(|classes| classes.get(&case.class));
         let [mut others, mut elsewhere, mut here] = [Counted::default(); 3];
         let (mut runs, mut runs_of_class) = (0, 0);
         let today = day(now) as f64 / HALF_LIFE as f64;
         for ((half_life, criticality, region), tally) in tallies.into_iter().flatten() {
-            // A clock that is ahead gives an outcome no more weight than one of today has.
+            // Clock skew must not weight an outcome above one from today.
             let weight = (*half_life as f64 - today).min(0.0).exp2() / PARTS;
             runs_of_class += tally.runs;
             if *criticality != case.criticality {
@@ -185,19 +183,20 @@ impl Experience {
         Chance { mean, spread, runs, runs_of_class }
     }
 
-    /// How long a playbook takes, if its author states a median in minutes.
+    /// Estimates a playbook's run time, given the author's median in minutes.
     pub fn duration(&self, playbook: &str, stated: f64) -> Duration {
         self.durations.get(playbook).copied().unwrap_or_default().expected(stated)
     }
 }
 
-/// A chance that was worth so many runs, after some more, and what it is worth then.
+/// Updates a Beta prior, given as its mean and its weight in runs, and returns the posterior in the
+/// same form.
 fn shrunken(mean: f64, worth: f64, more: Counted) -> (f64, f64) {
     let all = worth + more.runs;
     ((worth * mean + more.successes) / all, all)
 }
 
-/// The day that a time falls in.
+/// Returns the day number of `time`.
 const fn day(time: Timestamp) -> i64 {
     time.hour().div_euclid(24)
 }

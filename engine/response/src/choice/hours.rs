@@ -1,24 +1,26 @@
-//! Which responses to run when analysts do not have the hours for the best one of each incident.
+//! Allocates limited analyst hours across incidents (a multiple-choice knapsack problem).
 
-/// Halvings of the price of an hour: it is then as exact as a number can be.
+/// Bisection steps for the price of an hour, enough to reach floating-point precision.
 const HALVINGS: usize = 60;
 
-/// A way to respond to an incident: what it is worth, and the analysts' hours that it takes.
+/// One possible response to an incident.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Way {
-    /// As [`super::Weighed::value`].
+    /// The response's value, as computed by [`super::rank`].
     pub value: f64,
-    /// Hours.
+    /// Analyst hours required.
     pub hours: f64,
 }
 
-/// For each incident the way to respond by its place, so that all together are worth the most
-/// within so many hours; `None` is to leave it. An hour gets one price for all, at which each
-/// incident chooses for itself; what is left over goes to the changes that gain the most.
+/// Selects one option index per incident, aiming to maximize the total value within `hours`. `None`
+/// means no response.
+///
+/// Uses Lagrangian relaxation: each incident chooses independently at a common price per hour.
+/// Leftover hours then go to the changes with the greatest gain.
 pub fn share_hours(incidents: &[Vec<Way>], hours: f64) -> Vec<Option<usize>> {
     let mut chosen = at_price(incidents, 0.0);
     if used(incidents, &chosen) > hours {
-        // At this price no way that takes any hours is worth it, unless it takes next to none.
+        // Find an upper bound on the price, at which the selected options fit the budget.
         let (mut low, mut high) = (0.0, 1.0);
         while used(incidents, &at_price(incidents, high)) > hours && high < f64::MAX / 2.0 {
             high *= 2.0;
@@ -39,7 +41,7 @@ pub fn share_hours(incidents: &[Vec<Way>], hours: f64) -> Vec<Option<usize>> {
     chosen
 }
 
-/// What an incident has if `way` is chosen for it.
+/// Returns the selected option, or a zero option for `None`.
 fn way(ways: &[Way], way: Option<usize>) -> Way {
     way.and_then(|way| ways.get(way)).copied().unwrap_or(Way { value: 0.0, hours: 0.0 })
 }
@@ -48,13 +50,13 @@ fn used(incidents: &[Vec<Way>], chosen: &[Option<usize>]) -> f64 {
     incidents.iter().zip(chosen).map(|(ways, chosen)| way(ways, *chosen).hours).sum()
 }
 
-/// The best way of each incident if an hour costs so much.
+/// Returns the best option for each incident at the given price per hour.
 fn at_price(incidents: &[Vec<Way>], price: f64) -> Vec<Option<usize>> {
     let best = |ways: &Vec<Way>| {
         let worth = |way: &Way| way.value - price * way.hours;
         let all = ways.iter().enumerate().map(|(n, way)| (worth(way), n));
         let best = all.filter(|(worth, _)| *worth > 0.0).max_by(|(a, n), (b, m)| {
-            // Of equals the first.
+            // Ties go to the first option.
             a.total_cmp(b).then(m.cmp(n))
         });
         best.map(|(_, n)| n)
@@ -62,7 +64,7 @@ fn at_price(incidents: &[Vec<Way>], price: f64) -> Vec<Option<usize>> {
     incidents.iter().map(best).collect()
 }
 
-/// The change of one incident that gains the most within the hours that are left.
+/// Returns the single change with the greatest gain that fits the remaining hours.
 fn best_change(
     incidents: &[Vec<Way>],
     chosen: &[Option<usize>],

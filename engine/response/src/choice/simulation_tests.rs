@@ -1,6 +1,6 @@
-//! Made-up organisations in which playbooks are chosen for a year: by experience, and by the word
-//! of their authors alone. What authors state is somewhat wrong, playbooks get better and worse,
-//! and outcomes come late, wrong or not at all.
+//! Simulates a year of playbook selection in synthetic organisations, comparing learned estimates
+//! with the authors' estimates alone. The authors are somewhat wrong, playbooks improve and
+//! degrade, and outcomes arrive late, wrong or not at all.
 
 use super::*;
 use std::collections::BTreeMap;
@@ -25,13 +25,13 @@ const CLASSES: [ThreatClass; 10] = [
 const CRITICALITIES: [Criticality; 4] =
     [Criticality::Low, Criticality::Medium, Criticality::High, Criticality::Critical];
 
-/// One playbook as it really is: all chances as logits.
+/// A playbook's true success probabilities, as logits.
 struct Truth {
     candidate: Candidate,
     class: [f64; 10],
     criticality: [f64; 4],
     region: [f64; 3],
-    /// On this day it changes by so much.
+    /// The day on which the logit shifts, and the size of the shift.
     change: (f64, f64),
 }
 
@@ -69,13 +69,14 @@ impl Truth {
     }
 }
 
-/// What came of a year.
+/// The totals of the simulated years.
 #[derive(Default)]
 struct Year {
     incidents: f64,
-    /// Expected failures of what was chosen by experience, and by what authors state.
+    /// Expected failures with learned estimates and with the authors' estimates.
     failures: [f64; 2],
-    /// By tenths of the stated chance: how many, the sum of what was stated, and of what was true.
+    /// Per decile of estimated probability: the count, the sum of the estimates and the sum of the
+    /// true probabilities.
     stated: [[f64; 3]; 10],
 }
 
@@ -84,9 +85,9 @@ fn live(seed: u64, year: &mut Year) {
     let truths: Vec<Truth> = (0..12).map(|number| Truth::new(number, &mut rng)).collect();
     let candidates: Vec<Candidate> = truths.iter().map(|truth| truth.candidate.clone()).collect();
     let mut experience = Experience::default();
-    // What authors state leads to the same playbook each time.
+    // The authors' estimates always select the same playbook for a case.
     let mut by_word: BTreeMap<(ThreatClass, Criticality), Weighed> = BTreeMap::new();
-    // Outcomes on their way, by the time at which they come.
+    // Delayed outcomes, keyed by arrival time.
     let mut late: BTreeMap<(Timestamp, usize), Outcome> = BTreeMap::new();
     for number in 0..INCIDENTS {
         let day = number as f64 / A_DAY;

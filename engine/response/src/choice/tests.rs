@@ -33,7 +33,8 @@ fn chances_are_those_of_the_formula() {
     let mut experience = Experience::default();
     let stated = experience.chance("a", &case(), 0.6, NOW);
     assert_eq!(stated.to_string(), "0.60 ± 0.19, as its author states");
-    // Ten runs elsewhere with nine successes, of them four at another criticality with three.
+    // Ten runs in another region, nine of them successful. Four of the ten have another
+    // criticality, three of them successful.
     for run in 0..10 {
         let mut outcome = outcome(run, run != 0);
         outcome.region = "south".into();
@@ -59,7 +60,7 @@ fn chances_are_those_of_the_formula() {
     let spread = (chance.mean * (1.0 - chance.mean) / (a + b + 1.0)).sqrt();
     assert!((chance.spread - spread).abs() < 1e-8);
     assert_eq!(chance.to_string(), "0.79 ± 0.10, 5 runs in such cases");
-    // Years later it is about what the author states again.
+    // Years later, the estimate has decayed to the author's.
     let later = experience.chance("a", &case(), 0.6, NOW.plus_secs(5.0 * 365.0 * 86_400.0));
     assert!((later.mean - 0.6).abs() < 0.001);
 }
@@ -73,7 +74,7 @@ fn durations_move_from_what_is_stated_to_what_was() {
     for run in 0..96 {
         experience.learn(outcome(run, true));
     }
-    // Ninety-six runs of 20 minutes: four hundredths of the way are the author's.
+    // After 96 runs of 20 minutes, the author's estimate has a weight of 4%.
     let known = experience.duration("a", 10.0);
     assert!((known.median - 10.0 * (0.96 * 2_f64.ln()).exp()).abs() < 1e-3, "{known:?}");
     assert!(known.most < 30.0);
@@ -108,7 +109,7 @@ fn outcomes_join_in_any_order_and_more_than_once() {
             ..outcome(run, rng.chance(0.7))
         })
         .collect();
-    // Later words on some of the runs, and an earlier one that counts no more.
+    // Add later reports for some runs, and earlier ones that must be ignored.
     for n in 0..40 {
         let said = NOW.plus_secs(if n < 30 { 60.0 } else { -60.0 });
         outcomes.push(Outcome { said, success: !outcomes[n].success, ..outcomes[n].clone() });
@@ -139,7 +140,7 @@ fn the_best_that_may_be_chosen_comes_first_and_others_say_why_not() {
         candidate("d", 0.7, 0),
         candidate("c", 0.8, 0),
         candidate("b", 0.8, 0),
-        // Better by less than its impact costs.
+        // Its advantage is smaller than the cost of its impact.
         candidate("a", 0.85, 40),
         other,
         Candidate { obstacle: Some("no firewall".into()), ..candidate("g", 0.5, 0) },
@@ -177,8 +178,7 @@ fn playbooks_without_a_claim_or_out_of_date_are_not_chosen() {
     }
 }
 
-/// The most that incidents can be worth within so many tenths of an hour, exactly: each incident
-/// makes the best of what the earlier ones leave.
+/// Returns the exact optimum within `tenths` tenths of an hour, by dynamic programming.
 fn most(incidents: &[Vec<Way>], tenths: usize) -> f64 {
     let mut best = vec![0.0; tenths + 1];
     for ways in incidents {
@@ -197,7 +197,7 @@ fn most(incidents: &[Vec<Way>], tenths: usize) -> f64 {
 #[test]
 fn scarce_hours_go_where_they_are_worth_the_most() {
     let mut rng = Rng::new(11);
-    // With few incidents there may be hours left that nothing fits into.
+    // With few incidents, some hours may remain that no option fits.
     for (incidents, share) in [(7, 0.98), (100, 0.998)] {
         let (mut own, mut exact) = (0.0, 0.0);
         for _ in 0..100 {

@@ -1,4 +1,4 @@
-//! Two values compared. Their types say how; where they say nothing, the values do.
+//! Compares two values according to their declared types, or their contents if they have none.
 
 use super::{Error, Operator};
 use ipnet::IpNet;
@@ -6,15 +6,15 @@ use regex::bytes::{Regex, RegexBuilder};
 use std::cmp::Ordering;
 use std::net::IpAddr;
 
-/// Bytes of a compiled expression. Matching takes at most a step for each of its states and each
-/// byte of a value: with some hundred states, a second for the longest value.
+/// Maximum size of a compiled regular expression. Matching takes at most one step per state and
+/// input byte, so a few hundred states take about a second on the longest value.
 const EXPRESSION_BYTES: usize = 32 << 10;
 
-/// A value with what is known of its type.
+/// An operand after variable substitution.
 #[derive(Debug)]
 pub struct Given {
     pub text: String,
-    /// The type of the variable that it comes from, if it is one.
+    /// The variable's type if the operand is a single variable, and otherwise empty.
     pub kind: String,
     pub quoted: bool,
 }
@@ -26,7 +26,7 @@ impl Given {
     }
 }
 
-/// Whether `left` and the values on the right fit the operator; `None` is a variable without one.
+/// Applies `operator` to `left` and `right`. `None` stands for an unset variable.
 pub fn holds(
     left: Option<&Given>,
     operator: Operator,
@@ -53,7 +53,7 @@ pub fn holds(
     })
 }
 
-/// Both as numbers; whole ones are compared exactly.
+/// Compares both values as numbers. Integers are compared exactly.
 fn numbers(a: &str, b: &str) -> Option<Ordering> {
     if let (Ok(a), Ok(b)) = (a.parse::<i128>(), b.parse::<i128>()) {
         return Some(a.cmp(&b));
@@ -62,7 +62,7 @@ fn numbers(a: &str, b: &str) -> Option<Ordering> {
 }
 
 fn equal(a: &Given, b: &Given) -> bool {
-    // Two texts are compared as such: version 1.10 is not 1.1.
+    // Two strings are not compared numerically, because version 1.10 is not 1.1.
     if (a.is_number() || b.is_number())
         && let Some(order) = numbers(&a.text, &b.text)
     {
@@ -89,7 +89,7 @@ fn order(a: &Given, b: &Given) -> Ordering {
     }
 }
 
-/// Whether a value is in a list that is one text: a JSON array, or with commas.
+/// Returns whether `value` is in `list`, which is a JSON array or a comma-separated string.
 fn listed(value: &Given, list: &Given) -> bool {
     let same =
         |text: String| equal(value, &Given { text, kind: list.kind.clone(), quoted: list.quoted });
@@ -102,14 +102,15 @@ fn listed(value: &Given, list: &Given) -> bool {
     }
 }
 
-/// Classes such as `\w` are of ASCII, as in PCRE: those of Unicode are a thousand times as large.
+/// Compiles a regular expression. Classes such as `\w` are ASCII-only as in PCRE, because the
+/// Unicode ones are a thousand times larger.
 fn expression(written: &str, compiled: &str) -> Result<Regex, Error> {
     let mut builder = RegexBuilder::new(compiled);
     let built = builder.unicode(false).size_limit(EXPRESSION_BYTES).build();
     built.map_err(|_| Error::Expression(written.to_owned()))
 }
 
-/// `%` is any text, `_` any one character.
+/// Compiles a `LIKE` pattern, in which `%` matches any text and `_` any one character.
 fn like(pattern: &str) -> Result<Regex, Error> {
     let mut whole = String::from("(?su)^");
     for c in pattern.chars() {

@@ -1,8 +1,8 @@
-//! Conditions from text: `OR` binds least, then `AND`, then `NOT`.
+//! The condition parser. `OR` has the lowest precedence, then `AND`, then `NOT`.
 
 use super::{CONDITION_BYTES, DEPTH, Error, Expression, Operand, Operator};
 
-/// A word, a quoted text or a sign.
+/// A word, a quoted string or a symbol.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Token {
     Word(String),
@@ -10,10 +10,10 @@ enum Token {
     Sign(&'static str),
 }
 
-/// Longer signs before those that they begin with.
+/// Symbols, with each listed before its prefixes.
 const SIGNS: [&str; 13] = ["==", "!=", "<=", ">=", "=", "<", ">", "(", ")", "[", "]", ",", "!"];
 
-/// What a condition is made of.
+/// Parses a condition into an expression tree.
 pub fn condition(text: &str) -> Result<Expression, Error> {
     if text.len() > CONDITION_BYTES {
         return Err(Error::Long);
@@ -26,7 +26,7 @@ pub fn condition(text: &str) -> Result<Expression, Error> {
     }
 }
 
-/// The tokens of a text, each with the number of its first character.
+/// Splits `text` into tokens, each with its one-based character position.
 fn tokens(text: &str) -> Result<Vec<(usize, Token)>, Error> {
     let mut tokens = Vec::new();
     let mut rest = text;
@@ -45,7 +45,8 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, Error> {
         } else {
             let ends = |c: char| c.is_whitespace() || "=!<>()[],'\"".contains(c);
             let (word, after) = rest.split_at(rest.find(ends).unwrap_or(rest.len()));
-            // Times, hexadecimal and binary constants of STIX: t'2026-01-01T00:00:00Z'.
+            // Skip the prefix of STIX timestamp, hex and binary literals, such as
+            // t'2026-01-01T00:00:00Z'.
             if !(matches!(word, "t" | "h" | "b") && after.starts_with('\'')) {
                 tokens.push((at, Token::Word(word.to_owned())));
             }
@@ -55,13 +56,14 @@ fn tokens(text: &str) -> Result<Vec<(usize, Token)>, Error> {
     Ok(tokens)
 }
 
-/// A text up to its closing quote, and what follows.
+/// Splits at the closing quote and returns the unescaped string and the remaining input.
 fn quoted(text: &str, quote: char) -> Option<(String, &str)> {
     let mut out = String::new();
     let mut chars = text.char_indices();
     while let Some((at, c)) = chars.next() {
         match c {
-            // Only quotes and backslashes are escaped, so that expressions need no second one.
+            // Only quotes and backslashes are escapes, so regular expressions need no double
+            // escaping.
             '\\' if text[at + 1..].starts_with([quote, '\\']) => {
                 out.extend(chars.next().map(|(_, c)| c));
             }
@@ -84,7 +86,7 @@ impl Parser {
         Error::Syntax { at, expected }
     }
 
-    /// Takes the next token if it is this word or sign.
+    /// Consumes the next token if it is the given keyword or symbol.
     fn take(&mut self, wanted: &str) -> bool {
         let found = match self.tokens.get(self.at) {
             Some((_, Token::Word(word))) => word.eq_ignore_ascii_case(wanted),
@@ -166,7 +168,7 @@ impl Parser {
         let operand = match self.tokens.get(self.at) {
             Some((_, Token::Quoted(text))) => Operand { text: text.clone(), quoted: true },
             Some((_, Token::Word(word))) => {
-                // A variable without `:value` is meant the same way.
+                // A bare variable name implies `:value`.
                 let short = word.len() > 4 && word.starts_with("__") && word.ends_with("__");
                 let text = if short { format!("{word}:value") } else { word.clone() };
                 Operand { text, quoted: false }
@@ -177,7 +179,7 @@ impl Parser {
         Ok(operand)
     }
 
-    /// Values in parentheses, or one that is a list by itself.
+    /// Parses a bracketed list of operands, or a single operand that holds a list.
     fn set(&mut self) -> Result<Vec<Operand>, Error> {
         let close = match (self.take("("), self.take("[")) {
             (true, _) => ")",

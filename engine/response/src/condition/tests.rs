@@ -102,7 +102,7 @@ fn no_condition_is_too_much() {
     for text in ["a MATCHES '(a{99}){99}'", r"a MATCHES '(a)\1'", "a MATCHES '('"] {
         assert!(matches!(holds(text), Err(Error::Expression(_))), "{text}");
     }
-    // What takes a backtracking matcher longer than the universe exists.
+    // This pattern takes exponential time in a backtracking matcher.
     let long = "a".repeat(3_000);
     assert_eq!(holds(&format!("'{long}!' MATCHES '^(a+)+(a|aa)+$'")), Ok(false));
     let stars = "%a".repeat(10);

@@ -4,31 +4,31 @@ use serde::{Deserialize, Deserializer, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// A command.
+/// A command of an action step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum Command {
-    /// A person does it.
+    /// A task for a person.
     Manual(Line),
     /// A request to an HTTP API.
     HttpApi(Http),
-    /// A command of OpenC2 as the content of an HTTP request.
+    /// An OpenC2 command in the body of an HTTP request.
     #[serde(alias = "openc2")]
     Openc2Http(Http),
-    /// A line for a shell on another machine.
+    /// A shell command for a remote machine.
     Ssh(Line),
-    /// A line for a shell on this machine.
+    /// A shell command for the local machine.
     Bash(Line),
-    /// One that cannot be run: loaded and shown only.
+    /// An unsupported command, which can be loaded and displayed but not run.
     #[serde(untagged)]
     Other(Other),
 }
 
-/// The types of [`Command`] that are not [`Command::Other`].
+/// The type names that do not map to [`Command::Other`].
 const KNOWN: [&str; 6] = ["manual", "http-api", "openc2-http", "openc2", "ssh", "bash"];
 
 impl Command {
-    /// Its type in a playbook.
+    /// Returns the command's `type` property.
     pub fn kind(&self) -> &str {
         match self {
             Self::Manual(_) => "manual",
@@ -41,47 +41,46 @@ impl Command {
     }
 }
 
-/// A text to act upon.
+/// A command that consists of text.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Line {
-    /// The text; in an order it is always here.
+    /// The command text. Always set in an action request.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub command: String,
-    /// The text in base64, if it is not in `command`; never in an order.
+    /// Base64 alternative to `command`. Never set in an action request.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub command_b64: Option<String>,
-    /// What it is for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Everything else, as it was.
+    /// All other properties, unchanged.
     #[serde(flatten)]
     pub rest: Map<String, Value>,
 }
 
-/// An HTTP request.
+/// An HTTP request command.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Http {
-    /// Its first line, such as `GET /hosts?id=1 HTTP/1.1`.
+    /// The request line, such as `GET /hosts?id=1 HTTP/1.1`.
     pub command: String,
-    /// Its headers, each with one or more values.
+    /// Headers, each with one or more values.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub headers: BTreeMap<String, Vec<String>>,
-    /// Its content, if it is text; in an order, text is always here.
+    /// The body as text. An action request always uses this field for text.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub content: Option<String>,
-    /// Its content in base64; in an order only if it is not text.
+    /// The body in base64. An action request uses this field only for binary data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub content_b64: Option<String>,
-    /// What it is for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Everything else, as it was.
+    /// All other properties, unchanged.
     #[serde(flatten)]
     pub rest: Map<String, Value>,
 }
 
 impl Http {
-    /// Method and path. `GET get HTTP1.1`, as some playbooks have it, is `GET /get`.
+    /// Parses the request line into method and path. Tolerates `GET get HTTP1.1`, which some
+    /// playbooks use for `GET /get`.
     pub fn request(&self) -> Option<(&str, String)> {
         let mut words = self.command.split_ascii_whitespace();
         let (method, path) = (words.next()?, words.next()?);
@@ -93,18 +92,18 @@ impl Http {
     }
 }
 
-/// A command of a type that cannot be run.
+/// A command of an unsupported type.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Other {
-    /// Its type, such as `powershell`.
+    /// The command type, such as `powershell`.
     #[serde(rename = "type", deserialize_with = "unknown")]
     pub kind: String,
-    /// Everything else, as it was.
+    /// All other properties, unchanged.
     #[serde(flatten)]
     pub rest: Map<String, Value>,
 }
 
-/// Refuses known types, so that a damaged command is not taken for one of another type.
+/// Rejects supported type names, so that a malformed command is not parsed as an unsupported one.
 fn unknown<'de, D: Deserializer<'de>>(deserializer: D) -> Result<String, D::Error> {
     let kind = String::deserialize(deserializer)?;
     if KNOWN.contains(&kind.as_str()) {

@@ -1,31 +1,32 @@
-//! What steps say beyond CACAO: who has to agree, and how their effect is undone.
+//! Watchfire's step extension to CACAO: approvals and undo commands.
 
 use super::{Command, Step};
 use serde::{Deserialize, Serialize};
 
-/// The definition under which steps say it in `step_extensions`.
+/// The extension definition ID used in `step_extensions`.
 pub const EXTENSION: &str = "extension-definition--79df7a37-4a48-4824-8baa-5382a5415bc2";
 
-/// What a step says beyond CACAO.
+/// The Watchfire extension of a step.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Extras {
-    /// People have to agree before it begins.
+    /// The approval required before the step starts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approval: Option<Approval>,
-    /// What undoes its effect, by the same agent upon the same target; without it, who acted knows.
+    /// The command that undoes the step, sent to the same agent and target. If absent, the
+    /// actuator's own undo is used.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub undo: Option<Command>,
 }
 
-/// Who has to agree.
+/// An approval requirement.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Approval {
-    /// How many different people.
+    /// Number of distinct approvers.
     #[serde(default = "one")]
     pub people: u8,
-    /// Minutes after which no answer is a refusal.
+    /// Minutes after which the approval times out and counts as rejected.
     #[serde(default = "hour")]
     pub minutes: u32,
 }
@@ -45,7 +46,7 @@ impl Default for Approval {
 }
 
 impl Step {
-    /// What it says beyond CACAO.
+    /// Parses the step's Watchfire extension.
     pub fn extras(&self) -> Result<Extras, serde_json::Error> {
         let said = self.step_extensions.get(EXTENSION);
         said.map_or_else(|| Ok(Extras::default()), Extras::deserialize)

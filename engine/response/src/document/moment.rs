@@ -1,15 +1,15 @@
-//! Times of playbooks: RFC 3339 in UTC.
+//! Serde adapters for playbook timestamps, which are RFC 3339 in UTC.
 
 use jiff::Timestamp as Moment;
 use serde::{Deserialize, Deserializer, Serializer, de::Error as _, ser::Error as _};
 use threat::Timestamp;
 
-/// The time that a text gives.
+/// Parses an RFC 3339 timestamp.
 fn read(text: &str) -> Result<Timestamp, jiff::Error> {
     text.parse::<Moment>().map(|moment| Timestamp::from_micros(moment.as_microsecond()))
 }
 
-/// Whole milliseconds at least, as CACAO wants them.
+/// Formats a timestamp with at least millisecond precision, as CACAO requires.
 fn write(time: Timestamp) -> Result<String, jiff::Error> {
     let digits = if time.micros() % 1_000 == 0 { 3 } else { 6 };
     Moment::from_microsecond(time.micros()).map(|moment| format!("{moment:.digits$}"))
@@ -23,7 +23,7 @@ pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Timesta
     read(&String::deserialize(deserializer)?).map_err(D::Error::custom)
 }
 
-/// Times that may be absent.
+/// The adapter for optional timestamps.
 pub mod option {
     use super::{Deserialize, Deserializer, Serializer, Timestamp, read};
     use serde::de::Error;

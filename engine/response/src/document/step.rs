@@ -5,128 +5,121 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 
-/// A step: what all have in common, and what is of its kind.
+/// A workflow step: the common properties plus those of its kind.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Step {
-    /// What is done.
     #[serde(flatten)]
     pub kind: Kind,
-    /// For people.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub name: String,
-    /// What it is for.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub description: String,
-    /// Milliseconds to wait before it begins.
+    /// Delay before the step starts, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub delay: Option<u64>,
-    /// Milliseconds after which it has failed.
+    /// Timeout in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub timeout: Option<u64>,
-    /// Variables that this step alone sees.
+    /// Variables local to this step and its branches.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub step_variables: Variables,
-    /// Who answers for it.
+    /// The party responsible for the step.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<Id>,
-    /// The step after it, however it went.
+    /// The next step, regardless of the outcome.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_completion: Option<Id>,
-    /// The step after it, if it went well.
+    /// The next step on success.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_success: Option<Id>,
-    /// The step after it, if it failed.
+    /// The next step on failure.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub on_failure: Option<Id>,
-    /// What extensions say of it, by the id of their definition.
+    /// Step-level extensions, keyed by definition ID.
     #[serde(default, skip_serializing_if = "Map::is_empty")]
     pub step_extensions: Map<String, Value>,
-    /// References to other texts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub external_references: Vec<Value>,
 }
 
-/// The eight kinds of steps.
+/// The eight CACAO step types.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(tag = "type", rename_all = "kebab-case")]
 pub enum Kind {
-    /// A playbook begins.
+    /// Starts a playbook.
     Start,
-    /// A playbook or a branch of it ends.
+    /// Ends a playbook or a branch.
     End,
-    /// Commands, one after the other.
+    /// Runs commands in sequence.
     Action {
-        /// What is to be done.
         commands: Vec<Command>,
-        /// Who does it.
+        /// The agent that executes the commands.
         agent: Id,
-        /// Upon what.
+        /// The targets of the commands.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         targets: Vec<Id>,
-        /// Variables that go in.
+        /// Input variables.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         in_args: Vec<String>,
-        /// Variables that are set by what comes out.
+        /// Variables set from the command output.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         out_args: Vec<String>,
     },
-    /// Another playbook.
+    /// Calls another playbook.
     PlaybookAction {
-        /// Which.
         playbook_id: Id,
-        /// Its time of modification; none is the latest.
+        /// The playbook's modification time, or `None` for the latest version.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         playbook_version: Option<String>,
-        /// Variables that go in.
+        /// Input variables.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         in_args: Vec<String>,
-        /// Variables that come back.
+        /// Variables returned to the caller.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         out_args: Vec<String>,
     },
-    /// Branches at the same time.
+    /// Runs branches concurrently.
     Parallel {
-        /// Where each begins.
+        /// The first step of each branch.
         next_steps: Vec<Id>,
     },
-    /// One branch or another.
+    /// Runs one of two branches.
     IfCondition {
-        /// What decides.
         condition: String,
-        /// Where the branch begins that is run if it holds.
+        /// First step of the branch for a true condition.
         on_true: Id,
-        /// And if it does not.
+        /// First step of the branch for a false condition.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         on_false: Option<Id>,
     },
-    /// A branch again and again.
+    /// Repeats a branch.
     WhileCondition {
-        /// As long as this holds.
+        /// The loop continues while this condition holds.
         condition: String,
-        /// Where the branch begins.
+        /// First step of the loop body.
         on_true: Id,
     },
-    /// One of several branches, by a variable.
+    /// Selects a branch by the value of a variable.
     SwitchCondition {
-        /// The variable.
+        /// The variable name.
         switch: String,
-        /// Where the branch for each value begins; `default` is for all others.
+        /// First step of the branch for each value. `default` matches all other values.
         cases: BTreeMap<String, Id>,
     },
 }
 
-/// A way from a step to another.
+/// An edge from one step to another.
 pub struct Way<'a> {
-    /// The property that names it, from the step on.
+    /// Path of the property that defines the edge, relative to the step.
     pub property: Vec<&'a str>,
-    /// Where it leads.
+    /// The destination step.
     pub to: &'a Id,
-    /// It begins a branch, after which the step goes on.
+    /// Whether the edge starts a branch, after which this step resumes.
     pub branch: bool,
 }
 
 impl Step {
-    /// All ways from it.
+    /// Returns all outgoing edges.
     pub fn ways(&self) -> Vec<Way<'_>> {
         let next = [
             ("on_completion", &self.on_completion),

@@ -1,4 +1,4 @@
-//! Orders: how they are given, and what follows from the answers.
+//! Issues action requests and processes their results.
 
 use super::asking::{Answer, Asked, Given, Question, Standing};
 use super::going::{Move, Phase};
@@ -10,17 +10,18 @@ use serde_json::Value;
 use std::collections::BTreeMap;
 use threat::{Text, Timestamp};
 
-/// Seconds that whoever acts has at least after a restart, to see what became of an order.
+/// Minimum time after a restart for an actuator to determine an action's outcome, in seconds.
 const AGAIN_SECS: f64 = 60.0;
 
 impl Run {
-    /// The key of an order of a task.
+    /// Returns the key of a task's `nth` action.
     pub(super) fn key(&self, task: usize, nth: usize) -> Key {
         let path: Vec<String> = self.tasks[task].path.iter().map(u32::to_string).collect();
         Key::of(&[&self.id, &path.join("."), &nth.to_string()])
     }
 
-    /// Command, agent and target of an order of a step: each command for all targets in turn.
+    /// Returns the command, agent and target of a step's `nth` action. Each command runs on all
+    /// targets before the next command.
     pub(super) fn parts<'a>(
         &'a self,
         task: usize,
@@ -33,7 +34,7 @@ impl Run {
         let command = commands.get(nth / count)?;
         let agent = playbook.agent_definitions.get(agent)?;
         let target = targets.get(nth % count).map(|id| playbook.target_definitions.get(id));
-        // A target without a definition ends the step; `act` says so.
+        // `issue_next` fails the step if a target is undefined.
         Some((command, agent, target.flatten()))
     }
 
@@ -51,7 +52,7 @@ impl Run {
         Ok((values::command(command, &seen)?, values::target(agent, known, &seen)?, target))
     }
 
-    /// Gives the next order of a step; after the last one the step is done.
+    /// Issues the `nth` action of a step, or completes the step if there are no more.
     pub(super) fn act(
         &mut self,
         now: Timestamp,
@@ -71,7 +72,7 @@ impl Run {
             Err(e) => return vec![Move::Finish(task, Err(e.to_string()))],
         };
         let usual = if matches!(command, Command::Manual(_)) { PERSON_SECS } else { ACTION_SECS };
-        // The timeout of a step is for all of its orders together.
+        // A step's timeout covers all of its actions together.
         let deadline = match (super::secs(step.timeout), nth, self.tasks[task].until) {
             (Some(_), 1.., Some(until)) => until,
             (Some(secs), ..) => later(now, secs),
@@ -94,7 +95,7 @@ impl Run {
         Vec::new()
     }
 
-    /// Whether the agent and the targets of a step are there.
+    /// Checks that a step's agent and targets are defined.
     fn defined(&self, task: usize, step: &Step) -> Result<(), String> {
         let Kind::Action { agent, targets, .. } = &step.kind else { return Ok(()) };
         let playbook = &self.playbooks[&self.scopes[self.tasks[task].scope].playbook];
@@ -105,7 +106,7 @@ impl Run {
         missing.map_or(Ok(()), |id| Err(format!("target {id} is not defined")))
     }
 
-    /// What is to be told of an order that a task waits for: the same each time.
+    /// Returns the effect for a pending action. The result is the same on every call.
     fn told(&self, order: usize) -> Option<Effect> {
         let Given { order, standing, task, .. } = &self.orders[order];
         let asked = match (standing, &order.command) {
@@ -129,7 +130,7 @@ impl Run {
         Some(Effect::Ask(Question { key, step, asked, deadline, note: None }))
     }
 
-    /// An order by its key, while something can still come of it.
+    /// Returns the index of the action with `key`, unless its outcome is final.
     fn find(&self, key: &Key) -> Option<usize> {
         let open = |given: &Given| {
             let open = matches!(
@@ -145,14 +146,14 @@ impl Run {
         (self.orders[order].standing, self.orders[order].since) = (standing, now);
     }
 
-    /// Whether the run goes on with the answer to an order, and with which task.
+    /// Returns the task that is waiting for an action, if the run is still running.
     fn awaiting(&self, order: usize) -> Option<usize> {
         let task = self.orders[order].task;
         let waits = self.tasks[task].phase == Phase::Acting { order };
         (waits && matches!(self.state, State::Going)).then_some(task)
     }
 
-    /// The run no longer waits for an order.
+    /// Marks an action as no longer awaited.
     pub(super) fn unanswered(&mut self, order: usize) {
         let standing = &mut self.orders[order].standing;
         if matches!(standing, Standing::Open | Standing::Unknown { .. }) {
@@ -175,7 +176,7 @@ impl Run {
         self.take(now, order, outputs(&names, output), effects)
     }
 
-    /// An order is done: its values are set and the step goes on.
+    /// Marks an action as done, assigns its output variables and continues the step.
     fn take(
         &mut self,
         now: Timestamp,
@@ -235,7 +236,7 @@ impl Run {
             return self.approved(now, task, by, answer, effects);
         }
         let Some(order) = self.find(key) else {
-            // Somebody undid something by hand, or did not.
+            // The answer may belong to a manual undo.
             match answer {
                 Answer::Done { .. } => self.undone(now, key, None),
                 Answer::NotDone { reason } => self.undone(now, key, Some(reason)),
@@ -243,7 +244,7 @@ impl Run {
             }
             return Vec::new();
         };
-        // Only what was asked of people is theirs to answer.
+        // Users may answer only manual actions and those with an unknown outcome.
         let manual = matches!(self.orders[order].order.command, Command::Manual(_));
         let unknown = matches!(self.orders[order].standing, Standing::Unknown { .. });
         if !manual && !unknown {
@@ -275,7 +276,7 @@ impl Run {
         }
     }
 
-    /// Whether the values that a person gave are asked for and of their types.
+    /// Checks that the values from a user were requested and match their types.
     fn fit(&self, order: usize, values: &BTreeMap<String, String>) -> Result<(), String> {
         let task = self.orders[order].task;
         let Kind::Action { out_args, .. } = self.step_of(task).kind else { return Ok(()) };
@@ -288,7 +289,7 @@ impl Run {
         Ok(())
     }
 
-    /// All that is not answered yet and waited for: orders, questions and what is being undone.
+    /// Returns the effects for all pending actions, questions and undos.
     pub fn open(&self) -> Vec<Effect> {
         let tasks = (0..self.tasks.len()).filter_map(|task| match self.tasks[task].phase {
             Phase::Acting { order } => self.told(order),
@@ -298,7 +299,7 @@ impl Run {
         tasks.chain((0..self.orders.len()).filter_map(|order| self.undo_told(order))).collect()
     }
 
-    /// Gives whoever acts time to see what became of orders that were under way.
+    /// Extends the deadlines after a restart, so that actuators can resolve in-flight actions.
     pub(super) fn resume(&mut self, now: Timestamp) {
         let least = later(now, AGAIN_SECS);
         for task in &mut self.tasks {
@@ -314,7 +315,7 @@ impl Run {
     }
 }
 
-/// What an agent said, as values of these variables.
+/// Maps an agent's output to the variables in `names`.
 fn outputs(names: &[String], output: &str) -> BTreeMap<String, String> {
     let fields = serde_json::from_str::<BTreeMap<String, Value>>(output).unwrap_or_default();
     let mut values = BTreeMap::new();
@@ -323,7 +324,7 @@ fn outputs(names: &[String], output: &str) -> BTreeMap<String, String> {
         let value = match found {
             Some(Value::String(text)) => text.clone(),
             Some(other) => other.to_string(),
-            // Who says nothing leaves a variable as it is.
+            // Empty output leaves the variable unchanged.
             None if names.len() == 1 && !output.is_empty() => output.to_owned(),
             None => continue,
         };

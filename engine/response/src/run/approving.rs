@@ -1,4 +1,4 @@
-//! Steps that begin only when people agree to exactly what would be done.
+//! Approvals. A step starts only after users approve exactly the actions that it would issue.
 
 use super::asking::{Answer, Asked, Question};
 use super::going::{Move, Phase};
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use threat::{Text, Timestamp};
 
 impl Run {
-    /// Asks whether a step may act, or lets it.
+    /// Requests approval if the step requires it, and otherwise issues its first action.
     pub(super) fn approve_or_act(
         &mut self,
         now: Timestamp,
@@ -29,16 +29,16 @@ impl Run {
         Vec::new()
     }
 
-    /// Who has to agree to a step, if anybody.
+    /// Returns the step's approval requirement, if any.
     fn approval(&self, task: usize, step: &Step) -> Result<Option<Approval>, String> {
         let extras = step.extras().map_err(|e| format!("its extension cannot be read: {e}"))?;
         let wanted = self.approve.contains(&self.tasks[task].step).then(Approval::default);
-        // A step cannot say that nobody has to agree where somebody wants that.
+        // A step cannot opt out of an approval that the run requires.
         Ok(extras.approval.filter(|approval| approval.people > 0).or(wanted))
     }
 
-    /// All orders of a step as they would be now, and what names exactly these. What still lacks a
-    /// variable stands there as it is written.
+    /// Returns the actions that a step would issue now, and a key that identifies exactly this
+    /// plan. Actions with unset variables appear unsubstituted.
     fn plan(&self, task: usize, deadline: Timestamp) -> (Vec<Order>, Key) {
         let step = self.step_of(task);
         let mut orders = Vec::new();
@@ -72,7 +72,7 @@ impl Run {
         Some(Effect::Ask(Question { key, step, asked, deadline, note: None }))
     }
 
-    /// Asks anew where what would be done is no longer what was asked.
+    /// Restarts every approval whose plan has changed.
     pub(super) fn approve_changes(&mut self, effects: &mut Vec<Effect>) {
         for task in 0..self.tasks.len() {
             let Some(until) = self.tasks[task].next() else { continue };

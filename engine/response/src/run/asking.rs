@@ -1,4 +1,4 @@
-//! What is known of orders, what people are asked, and what they may answer.
+//! Action statuses, questions to users, and their answers.
 
 use crate::document::{Command, Id};
 use crate::order::{Key, Order};
@@ -6,124 +6,115 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::{Text, Timestamp};
 
-/// An order that was given.
+/// An action that a run has issued.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Given {
-    /// The order.
     pub order: Order,
-    /// What came of it.
     pub standing: Standing,
-    /// Since when.
+    /// Time of the last status change.
     pub since: Timestamp,
     pub(super) task: usize,
-    /// Its number among the orders of its step.
+    /// Index among the actions of its step.
     pub(super) nth: usize,
-    /// What undoes it, if its step says so, with the variables as they were when it was done.
+    /// The step's undo command, substituted with the variables as they were when the action
+    /// completed.
     pub(super) undo: Option<Command>,
-    /// When undoing it has failed.
+    /// Deadline of the undo.
     pub(super) until: Option<Timestamp>,
 }
 
-/// What came of an order.
+/// The status of an issued action.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Standing {
-    /// Nothing yet.
+    /// No result has arrived.
     Open,
-    /// It was carried out.
+    /// The action was executed.
     Done,
-    /// It was not.
+    /// The action failed without effect.
     Failed {
-        /// Why.
         reason: String,
     },
-    /// It may have been, and a person is asked.
+    /// The outcome is unknown, and a user has been asked.
     Unknown {
-        /// What is known.
         reason: String,
     },
-    /// It may have been: the run did not wait for the answer.
+    /// The outcome is unknown, and the run stopped waiting for it.
     Unanswered,
-    /// Its effect is being undone.
+    /// The effect is being undone.
     Undoing,
-    /// Its effect is undone.
+    /// The effect was undone.
     Undone,
-    /// Its effect cannot be undone.
+    /// The effect could not be undone.
     Stays {
-        /// Why.
         reason: String,
     },
 }
 
-/// A question to people.
+/// A question to users.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Question {
-    /// What names it in the answer.
+    /// Identifies the question in the answer.
     pub key: Key,
-    /// The step that it is about.
+    /// The step that raised the question.
     pub step: Id,
-    /// What is asked.
     pub asked: Asked,
-    /// No answer until then is a no.
+    /// The question counts as declined if it is not answered by this time.
     pub deadline: Timestamp,
-    /// Why the last answer could not be taken.
+    /// The reason that the previous answer was rejected.
     pub note: Option<String>,
 }
 
-/// What people are asked.
+/// The content of a question.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Asked {
-    /// Whether this may be done: [`Answer::Agreed`] or [`Answer::Refused`].
+    /// Requests approval. Expects [`UserAnswer::Agreed`] or [`UserAnswer::Refused`].
     Approval {
-        /// What would be done. When it changes, the question is a new one.
+        /// The actions to approve. A changed plan is a new question.
         plan: Vec<Order>,
-        /// How many different people have to agree.
+        /// Number of distinct approvers required.
         people: u8,
-        /// Who did.
+        /// Users that have approved so far.
         agreed: BTreeSet<Text>,
     },
-    /// To do something: [`Answer::Done`] or [`Answer::NotDone`].
+    /// Requests a manual action. Expects [`UserAnswer::Done`] or [`UserAnswer::NotDone`].
     Manual {
-        /// What.
         order: Order,
         /// Names and types of the variables that the answer may set.
         values: Vec<(String, String)>,
     },
-    /// What became of an order: [`Answer::Done`], [`Answer::NotDone`] or [`Answer::Again`].
+    /// Asks for the outcome of an action. Expects [`UserAnswer::Done`], [`UserAnswer::NotDone`] or
+    /// [`UserAnswer::Again`].
     Outcome {
-        /// The order.
         order: Order,
-        /// What is known.
         reason: String,
     },
-    /// To undo something by hand: [`Answer::Done`] or [`Answer::NotDone`].
+    /// Requests a manual undo. Expects [`UserAnswer::Done`] or [`UserAnswer::NotDone`].
     Undo {
-        /// What was done.
+        /// The action to undo.
         order: Order,
-        /// How to undo it.
+        /// The undo instructions.
         command: Command,
     },
 }
 
-/// What a person says.
+/// A user's answer to a question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Answer {
-    /// It may be done.
+    /// Approves the plan.
     Agreed,
-    /// It may not.
+    /// Rejects the plan.
     Refused {
-        /// Why.
         reason: String,
     },
-    /// It is done.
+    /// The action is done.
     Done {
-        /// Values of variables that the question names.
+        /// Values for the variables that the question lists.
         values: BTreeMap<String, String>,
     },
-    /// It is not done, and will not be.
+    /// The action is not done and will not be.
     NotDone {
-        /// Why.
         reason: String,
     },
-    /// It is to be tried once more, with the same key.
+    /// Retries the action with the same key.
     Again,
 }

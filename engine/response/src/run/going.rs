@@ -1,4 +1,4 @@
-//! From step to step.
+//! The workflow interpreter: control flow between steps.
 
 use super::{Effect, Outcome, ROUNDS, Run, STEPS, Scope, State, later};
 use crate::condition::Condition;
@@ -10,42 +10,40 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
 use threat::{Text, Timestamp};
 
-/// A step that was begun.
+/// One execution of a step.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Task {
     pub step: Id,
     pub scope: usize,
-    /// The task whose branch this is in.
+    /// The task whose branch contains this one.
     pub parent: Option<usize>,
-    /// What tells it from all others, whatever the order of answers: for each task around it and
-    /// itself, the branch or round and the place therein.
+    /// Unique position, independent of the order of results: the branch or iteration and the index
+    /// within it, for each ancestor and for the task itself.
     pub path: Vec<u32>,
     pub variables: Variables,
     pub phase: Phase,
-    /// When the phase began.
+    /// Start of the current phase.
     pub since: Timestamp,
-    /// When the phase ends at the latest.
+    /// Deadline of the current phase.
     pub until: Option<Timestamp>,
-    /// What failed before in this branch and was passed over.
+    /// An earlier failure in this branch that execution continued past.
     pub carried: Option<String>,
 }
 
-/// What a task is at.
+/// The phase of a task.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Phase {
-    /// It waits for its time.
+    /// Waiting for the step's delay.
     Delayed,
-    /// People have to agree; these did.
+    /// Waiting for approval. `agreed` holds the approvers so far.
     Approving { key: Key, agreed: BTreeSet<Text> },
-    /// This order is under way.
+    /// Waiting for the action with this index.
     Acting { order: usize },
-    /// So many branches are under way; these failed.
+    /// Waiting for `open` branches. `failed` holds the errors of finished ones.
     Branches { open: usize, round: u32, failed: BTreeMap<u32, String> },
-    /// It went well.
     Done,
-    /// It did not.
     Failed { reason: String },
-    /// What was around it ended first.
+    /// Abandoned because an enclosing step ended first.
     Left,
 }
 
@@ -54,25 +52,25 @@ impl Task {
         matches!(self.phase, Phase::Done | Phase::Failed { .. } | Phase::Left)
     }
 
-    /// When something is to be done about it.
+    /// Returns the task's next deadline, unless it has finished.
     pub fn next(&self) -> Option<Timestamp> {
         self.until.filter(|_| !self.is_over())
     }
 }
 
-/// What follows from what happened.
+/// A pending state transition.
 pub enum Move {
-    /// A step begins.
+    /// Creates a task for a step.
     Begin { place: Place, step: Id, carried: Option<String> },
-    /// Its delay is over.
+    /// Runs a task whose delay has elapsed.
     Enter(usize),
-    /// It went well, or not.
+    /// Completes a task with its result.
     Finish(usize, Result<(), String>),
-    /// A branch came to its end.
+    /// Ends a branch.
     Left { place: Place, failure: Option<String> },
 }
 
-/// Where a step stands among the others.
+/// The position of a step within a run.
 #[derive(Clone)]
 pub struct Place {
     scope: usize,
@@ -81,20 +79,20 @@ pub struct Place {
 }
 
 impl Place {
-    /// The branch or round of what is around it.
+    /// Returns the branch or iteration number within the parent.
     fn branch(&self) -> u32 {
         self.path.iter().rev().nth(1).copied().unwrap_or_default()
     }
 }
 
 impl Run {
-    /// Where a playbook begins.
+    /// Returns the transition that starts a playbook.
     pub(super) fn beginning(&self, scope: usize, parent: Option<usize>) -> Move {
         let step = self.playbook(scope).workflow_start.clone();
         Move::Begin { place: self.inside(scope, parent, 0), step, carried: None }
     }
 
-    /// The first place of a branch.
+    /// Returns the first position in a branch.
     fn inside(&self, scope: usize, parent: Option<usize>, branch: u32) -> Place {
         let mut path = parent.map(|parent| self.tasks[parent].path.clone()).unwrap_or_default();
         path.extend([branch, 0]);
@@ -105,27 +103,27 @@ impl Run {
         Arc::clone(&self.playbooks[&self.scopes[scope].playbook])
     }
 
-    /// The step of a task; a task is begun only for a step that is there.
+    /// Returns a task's step. Tasks are created only for steps that exist.
     pub(super) fn step_of(&self, task: usize) -> Step {
         let task = &self.tasks[task];
         self.playbook(task.scope).workflow[&task.step].clone()
     }
 
-    /// What a task sees: its variables, those of tasks around it, and the playbook's.
+    /// Returns the variables visible to a task: its own, its ancestors' and the playbook's.
     pub(super) fn seen(&self, task: usize) -> Seen<'_> {
         let scope = self.tasks[task].scope;
         let around = self.around(task).map(|task| &self.tasks[task].variables);
         Seen(around.chain([&self.scopes[scope].variables]).collect())
     }
 
-    /// A task and those around it in the same playbook.
+    /// Iterates over a task and its ancestors within the same playbook.
     fn around(&self, task: usize) -> impl Iterator<Item = usize> {
         let scope = self.tasks[task].scope;
         let outer = |task: &usize| self.tasks[*task].parent;
         std::iter::successors(Some(task), outer).take_while(move |t| self.tasks[*t].scope == scope)
     }
 
-    /// Sets the nearest variable of this name.
+    /// Assigns the innermost variable called `name`.
     pub(super) fn set(&mut self, task: usize, name: &str, value: String) -> Result<(), String> {
         let has = |task: &usize| self.tasks[*task].variables.contains_key(name);
         let holder = self.around(task).find(has);
@@ -143,7 +141,7 @@ impl Run {
         Ok(())
     }
 
-    /// Follows moves until all wait for something.
+    /// Applies transitions until every task is waiting or finished.
     pub(super) fn go(&mut self, now: Timestamp, moves: Vec<Move>, effects: &mut Vec<Effect>) {
         let mut open = VecDeque::from(moves);
         while let Some(next) = open.pop_front().filter(|_| matches!(self.state, State::Going)) {
@@ -157,11 +155,11 @@ impl Run {
         }
     }
 
-    /// What is to be done now because its time has come.
+    /// Returns the transitions for expired delays and deadlines.
     pub(super) fn due(&mut self, now: Timestamp) -> Vec<Move> {
         let mut moves = Vec::new();
         for task in 0..self.tasks.len() {
-            // What is around a task comes first and takes it along.
+            // Parents come first, and a timed-out parent abandons its children.
             if self.tasks[task].next().is_none_or(|next| next > now) {
                 continue;
             }
@@ -186,7 +184,7 @@ impl Run {
         moves
     }
 
-    /// Leaves all that is within a task, or all.
+    /// Abandons all descendants of `within`, or all tasks if it is `None`.
     pub(super) fn leave(&mut self, now: Timestamp, within: Option<usize>) {
         let mut left: BTreeSet<usize> = within.into_iter().collect();
         for task in within.map_or(0, |task| task + 1)..self.tasks.len() {
@@ -319,7 +317,7 @@ impl Run {
         held.map_err(|e| format!("its condition does not decide: {e}"))
     }
 
-    /// The value that a switch looks at; none if nothing has set it.
+    /// Returns the value of a switch variable, or `None` if it is unset.
     fn case(&self, task: usize, switch: &str) -> Result<Option<String>, String> {
         let name = switch.strip_suffix(":value").unwrap_or(switch);
         let variable = self.seen(task).get(name);
@@ -327,7 +325,7 @@ impl Run {
         Ok(variable.value.clone())
     }
 
-    /// The next round of a loop, or its end.
+    /// Starts the next iteration of a loop, or ends the loop.
     fn round(&mut self, task: usize, step: &Step) -> Vec<Move> {
         let Kind::WhileCondition { condition, on_true } = &step.kind else { return Vec::new() };
         let holds = match self.decide(task, condition) {
@@ -350,7 +348,7 @@ impl Run {
         vec![Move::Begin { place, step: on_true.clone(), carried: None }]
     }
 
-    /// Makes room for the variables of another playbook.
+    /// Creates the scope for a called playbook and returns its index.
     fn call(&mut self, task: usize, called: String, given: &[String]) -> Result<usize, String> {
         let playbook = self.playbooks.get(&called).ok_or("the playbook is not there")?;
         let mut variables = playbook.playbook_variables.clone();
@@ -395,7 +393,7 @@ impl Run {
         }
     }
 
-    /// A branch came to its end: what is around it goes on.
+    /// Handles the end of a branch and resumes the parent if it was the last one.
     fn left(&mut self, place: Place, failure: Option<String>) -> Vec<Move> {
         let outermost = place.parent.is_none_or(|task| self.tasks[task].scope != place.scope);
         if outermost && failure.is_some() && !self.scopes[place.scope].excepted {

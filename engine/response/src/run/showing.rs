@@ -1,4 +1,4 @@
-//! What a run looks like, for a page that draws it as a graph.
+//! The status of each step of a run, for display as a graph.
 
 use super::asking::Standing;
 use super::going::{Phase, Task};
@@ -7,46 +7,40 @@ use crate::document::{Command, Id};
 use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 
-/// What a step is.
+/// The display status of a step.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Status {
-    /// It has not begun, or waits for a time or a person.
+    /// The step has not started, or is waiting for a delay or a user.
     Waiting,
-    /// It is under way.
     Running,
-    /// It went well.
     Done,
-    /// It failed.
     Failed,
-    /// It may or may not have been done.
+    /// The step may or may not have taken effect.
     Unknown,
-    /// It was not needed, or left before it ended.
+    /// The step was not reached, or was abandoned.
     Skipped,
-    /// What it did is undone.
+    /// The step's effects were undone.
     Undone,
 }
 
-/// A step of a run. One that is repeated is here once for each time.
+/// One step of a run. A repeated step appears once per execution.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Shown {
-    /// The playbook that it is in.
     pub playbook: Id,
-    /// The step.
     pub step: Id,
-    /// Its place: for each step around it and itself, the branch or round and the place therein.
-    /// Empty if it has not begun.
+    /// The branch or iteration and the index within it, for each ancestor and for the step itself.
+    /// Empty if the step has not started.
     pub path: Vec<u32>,
-    /// What it is.
     pub status: Status,
-    /// Since when; none if it has not begun.
+    /// Time of the last status change, or `None` if the step has not started.
     pub since: Option<Timestamp>,
-    /// What came of it or what it waits for, for people.
+    /// Human-readable result or reason for waiting.
     pub result: String,
 }
 
 impl Run {
-    /// All steps: those that began, in the order of their places, then those that did not.
+    /// Returns the started steps in path order, followed by the steps that have not started.
     pub fn steps(&self) -> Vec<Shown> {
         let mut shown: Vec<Shown> = (0..self.tasks.len()).map(|task| self.shown(task)).collect();
         shown.sort_by(|a, b| a.path.cmp(&b.path));
@@ -74,7 +68,7 @@ impl Run {
         let orders = || self.orders.iter().filter(|given| given.task == number);
         let mut since = task.since;
         for given in orders() {
-            // What came later to light counts more than what the run went on with.
+            // An action's later status overrides the result with which the run continued.
             let later = match &given.standing {
                 Standing::Unanswered => Some((Status::Unknown, "no answer came".to_owned())),
                 Standing::Undoing => {

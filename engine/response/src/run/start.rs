@@ -1,4 +1,4 @@
-//! What has to hold before a playbook begins.
+//! Validates and starts a run.
 
 use super::{Effect, Run, Scope, State};
 use crate::check::unrunnable;
@@ -8,62 +8,61 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use threat::{Text, Timestamp};
 
-/// Playbooks that call each other, at most: more than anybody follows.
+/// Maximum depth of nested playbook calls, more than any readable playbook needs.
 const CALLS: usize = 8;
 
-/// Why a playbook does not start.
+/// An error that prevents a playbook from starting.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// Its author took it back.
+    /// The playbook is revoked.
     #[error("playbook {0} is revoked: use a newer version or another one")]
     Revoked(String),
-    /// Its time has not come or is over.
+    /// The playbook is outside its validity period.
     #[error("playbook {0} is not valid at this time: see valid_from and valid_until")]
     Invalid(String),
-    /// It has steps that cannot be run.
+    /// The playbook has steps that cannot be run.
     #[error("{}", .0.join("; "))]
     Unrunnable(Vec<String>),
-    /// It calls one that is not there.
+    /// A called playbook does not exist.
     #[error("playbook {0} is called and has no active version: publish and activate it")]
     Missing(Id),
-    /// Playbooks call each other in a circle, or too deep.
+    /// Playbook calls are recursive or nested too deeply.
     #[error("playbook {0} is called within itself, or more than {CALLS} deep")]
     Deep(Id),
-    /// A value that it needs is missing or does not fit.
+    /// A required value is missing or invalid.
     #[error(transparent)]
     Value(#[from] values::Error),
-    /// A value for a variable that takes none from outside.
+    /// A value was supplied for a variable that is not external.
     #[error("variable {0} takes no value from outside: declare it as external")]
     Inner(String),
 }
 
-/// A playbook that is to be run.
+/// The parameters for starting a run.
 pub struct Start<'a> {
-    /// What names the run, once and for all: keys of orders are made from it.
+    /// Unique, permanent run ID. Action keys are derived from it.
     pub id: Text,
-    /// The playbook.
     pub playbook: Playbook,
-    /// Values of its external variables.
+    /// Values for the external variables.
     pub values: BTreeMap<String, String>,
-    /// Steps for which a person has to agree although they do not say so.
+    /// Steps that require approval in addition to those that declare it.
     pub approve: BTreeSet<Id>,
-    /// Finds a playbook that a step calls, by its id and, if it is asked for, its version.
+    /// Resolves a called playbook by its ID and optional version.
     pub lookup: &'a dyn Fn(&str, Option<&str>) -> Option<Playbook>,
 }
 
-/// What a called playbook is known by in a run.
+/// Returns the key of a called playbook within a run.
 pub fn reference(id: &str, version: Option<&str>) -> String {
     version.map_or_else(|| id.to_owned(), |version| format!("{id} {version}"))
 }
 
-/// External variables need a value.
+/// Checks that every external variable has a value.
 pub fn complete(variables: &Variables) -> Result<(), values::Error> {
     let missing = variables.iter().find(|(_, v)| v.external && v.value.is_none());
     missing.map_or(Ok(()), |(name, _)| Err(values::Error::Empty(name.clone())))
 }
 
 impl Run {
-    /// Begins a run and says what it does first.
+    /// Starts a run and returns it with its first effects.
     pub fn start(now: Timestamp, start: Start<'_>) -> Result<(Self, Vec<Effect>), Error> {
         let mut variables = start.playbook.playbook_variables.clone();
         for (name, value) in start.values {
@@ -96,7 +95,8 @@ impl Run {
     }
 }
 
-/// Adds a playbook and those that it calls; `around` are those that call it.
+/// Validates a playbook and adds it to `all`, along with those that it calls. `callers` is the call
+/// stack.
 fn gather(
     now: Timestamp,
     name: String,

@@ -8,7 +8,7 @@ fn at(secs: f64) -> Timestamp {
     NOW.plus_secs(secs)
 }
 
-/// A playbook of these steps; `a` is an agent, `t` and `u` are targets.
+/// Builds a playbook from `steps`, with the agent `a` and the targets `t` and `u`.
 fn playbook(steps: Value, variables: Value) -> Playbook {
     let agent = json!({ "type": "ssh", "name": "a" });
     let mut all = json!({
@@ -51,7 +51,7 @@ fn run(steps: Value, variables: Value) -> (Run, Vec<Effect>) {
     begin(playbook(steps, variables)).unwrap()
 }
 
-/// What is to be done, in short: the text of each command.
+/// Summarizes effects by their command text.
 fn told(effects: &[Effect]) -> Vec<String> {
     let line = |command: &Command| match command {
         Command::Manual(line) | Command::Ssh(line) => line.command.clone(),
@@ -76,7 +76,7 @@ fn told(effects: &[Effect]) -> Vec<String> {
     effects.iter().filter_map(short).collect()
 }
 
-/// The key of the last order for a line.
+/// Returns the key of the last action with the command `line`.
 fn key(run: &Run, line: &str) -> Key {
     let is = |given: &&Given| match &given.order.command {
         Command::Manual(l) | Command::Ssh(l) => l.command == line,
@@ -118,7 +118,7 @@ fn an_action_gives_its_commands_for_each_target_in_turn() {
     let keys: BTreeSet<&Key> = run.orders().iter().map(|given| &given.order.key).collect();
     assert_eq!(keys.len(), 4);
     assert_eq!((status(&run, "act"), status(&run, "end")), (Status::Done, Status::Done));
-    // An answer that comes twice changes nothing.
+    // A duplicate result is ignored.
     assert_eq!(done(&mut run, "y", ""), [""; 0]);
 }
 
@@ -264,7 +264,7 @@ fn a_person_acts_and_says_what_came_of_it() {
     assert_eq!(status(&run, "ask"), Status::Waiting);
     let key = key(&run, "count");
     let say = |text: &str| Answer::Done { values: BTreeMap::from([("__n__".into(), text.into())]) };
-    // What does not fit is asked again.
+    // An invalid value repeats the question.
     assert_eq!(answer(&mut run, &key, "ann", say("many")), ["please count"]);
     assert_eq!(answer(&mut run, &key, "ann", say("3")), ["succeeded"]);
 }
@@ -289,7 +289,7 @@ fn approvals_come_in_any_order_once_for_each_person_and_for_what_was_asked() {
     let old = asked(&first).unwrap();
     assert_eq!(answer(&mut run, &old, "ann", Answer::Agreed), [""; 0]);
     assert_eq!(answer(&mut run, &old, "ann", Answer::Agreed), [""; 0]);
-    // The plan changes: those who agreed to the former one did not agree to this.
+    // The plan changes, which invalidates the earlier approvals.
     let input = Input::Done { key: key(&run, "y"), output: "2".into() };
     let effects = run.step(NOW, input);
     assert_eq!(told(&effects), ["may I x 2"]);
@@ -318,7 +318,7 @@ fn delays_and_timeouts_are_kept() {
     );
     assert_eq!(told(&run.step(at(5.0), Input::Woken)), ["failed: x: no answer came in time"]);
     assert_eq!(status(&run, "x"), Status::Unknown);
-    // The answer comes late: nothing goes on, and what was done is known.
+    // A late result is recorded but does not resume the run.
     assert_eq!(done(&mut run, "x", ""), [""; 0]);
     assert_eq!(run.orders()[0].standing, Standing::Done);
 }
@@ -370,7 +370,7 @@ fn a_stop_undoes_the_last_effect_first() {
     done(&mut run, "y", "8");
     let stop = || Input::Stopped { by: "ann".into() };
     let effects = run.step(NOW, stop());
-    // An order that is under way is waited for, but not for ever.
+    // An in-flight action is awaited for a limited time.
     assert_eq!(effects, [Effect::WakeAt(at(60.0))]);
     let mut impatient = run.clone();
     assert_eq!(told(&impatient.step(at(60.0), Input::Woken)), ["undo z"]);
@@ -380,13 +380,13 @@ fn a_stop_undoes_the_last_effect_first() {
     let input = Input::Stays { key: key(&run, "y"), reason };
     let effects = run.step(NOW, input);
     let Effect::Undo(undo) = &effects[0] else { panic!("{effects:?}") };
-    // With the value that it had when the effect was made.
+    // The undo uses the value from the time of the action.
     assert!(matches!(&undo.command, Some(Command::Ssh(line)) if line.command == "free 7"));
     let undone = Input::Undone { key: key(&run, "x") };
     assert_eq!(told(&run.step(NOW, undone)), ["stopped, 1 left"]);
     let seen = ["x", "y", "z", "end"].map(|step| status(&run, step));
     assert_eq!(seen, [Status::Undone, Status::Failed, Status::Skipped, Status::Skipped]);
-    // Once more for what is left.
+    // A second stop retries the remaining undo.
     assert_eq!(told(&run.step(NOW, stop())), ["undo y"]);
     let undone = Input::Undone { key: key(&run, "y") };
     assert_eq!(told(&run.step(NOW, undone)), ["stopped, 0 left"]);

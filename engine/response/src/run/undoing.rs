@@ -1,4 +1,4 @@
-//! A run that is stopped undoes what it did, the last effect first.
+//! Rolls back a stopped run, undoing its effects in reverse order.
 
 use super::asking::{Asked, Given, Question, Standing};
 use super::{ACTION_SECS, Effect, Outcome, Run, State, later};
@@ -8,28 +8,27 @@ use crate::values;
 use serde::{Deserialize, Serialize};
 use threat::{Text, Timestamp};
 
-/// Seconds for which orders that are under way are waited for: undoing one while it is carried out
-/// might come first.
+/// Seconds to wait for in-flight actions before rolling back. An undo could otherwise overtake its
+/// action.
 const PATIENCE_SECS: f64 = 60.0;
 
-/// Undo what an order did, and nothing else. Where nothing was done, it is undone.
+/// A request to undo exactly one action. It succeeds if the action had no effect.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Undo {
-    /// The order.
     pub order: Order,
-    /// What undoes it, if the playbook says so; else whoever acted knows.
+    /// The playbook's undo command. If absent, the actuator's own undo is used.
     pub command: Option<Command>,
-    /// The run takes the effect for one that stays from then on.
+    /// The time at which the run treats the undo as failed.
     pub deadline: Timestamp,
 }
 
 impl Given {
-    /// When undoing it has failed, while it is being undone.
+    /// Returns the undo deadline while an undo is in progress.
     pub(super) fn undo_until(&self) -> Option<Timestamp> {
         self.until.filter(|_| self.standing == Standing::Undoing)
     }
 
-    /// An agent may still be at it.
+    /// Returns whether an agent may still be executing the action.
     pub fn is_under_way(&self) -> bool {
         self.standing == Standing::Unanswered && !matches!(self.order.command, Command::Manual(_))
     }
@@ -40,7 +39,7 @@ impl Run {
         self.orders.iter().any(Given::is_under_way)
     }
 
-    /// What the playbook says that undoes an order.
+    /// Returns the playbook's undo command for an action, with its variables substituted.
     pub(super) fn undoing(&self, order: usize) -> Result<Option<Command>, String> {
         let task = self.orders[order].task;
         let extras = self.step_of(task).extras().map_err(|e| e.to_string())?;
@@ -48,12 +47,12 @@ impl Run {
         extras.undo.as_ref().map(fill).transpose().map_err(|e| e.to_string())
     }
 
-    /// Begins to undo, also what a run did that has ended.
+    /// Starts the rollback. This also applies to a run that has ended.
     pub(super) fn stop(&mut self, now: Timestamp, by: Text) {
         match &self.state {
             State::Stopping { .. } => return,
             State::Over(Outcome::Stopped { left, .. }) => {
-                // Once more for what could not be undone.
+                // Retry the undos that failed.
                 for given in self.orders.iter_mut().filter(|g| left.contains(&g.order.key)) {
                     given.standing = Standing::Done;
                 }
@@ -72,7 +71,7 @@ impl Run {
         }
     }
 
-    /// Goes on undoing, one effect after the other.
+    /// Advances the rollback, one action at a time.
     pub(super) fn undo(&mut self, now: Timestamp, effects: &mut Vec<Effect>) {
         while let State::Stopping { by, until } = &self.state {
             for given in &mut self.orders {
@@ -107,8 +106,8 @@ impl Run {
         }
     }
 
-    /// Whether there may be something to undo. What people did stays, unless the playbook says how
-    /// to undo it.
+    /// Returns whether an action may need undoing. Manual actions are undone only if the playbook
+    /// has an undo command.
     fn has_effect(&self, order: usize) -> bool {
         let given = &self.orders[order];
         let maybe = matches!(

@@ -1,9 +1,9 @@
-//! Addresses that are nobody's to block, and the several ways to write one.
+//! Reserved networks that must never be blocked, and IPv4 addresses embedded in IPv6.
 
 use ipnet::{IpNet, Ipv4Net, Ipv6Net};
 use std::net::{IpAddr, Ipv4Addr};
 
-/// Networks that no response touches, and what they are.
+/// Networks that no response may affect, with their descriptions.
 const NEVER: [(&str, &str); 13] = [
     ("0.0.0.0/8", "unspecified"),
     ("127.0.0.0/8", "loopback"),
@@ -20,17 +20,17 @@ const NEVER: [(&str, &str); 13] = [
     ("ff00::/8", "multicast"),
 ];
 
-/// What IPv6 addresses begin with that stand for IPv4 ones, as text and in bits: mapped (RFC 4291),
-/// NAT64 (RFC 6052) and 6to4 (RFC 3056). The IPv4 address follows at once.
+/// IPv6 prefixes that are directly followed by an IPv4 address, with their lengths: IPv4-mapped
+/// (RFC 4291), NAT64 (RFC 6052) and 6to4 (RFC 3056).
 const STANDS_FOR_V4: [(&str, u8); 3] =
     [("::ffff:0:0/96", 96), ("64:ff9b::/96", 96), ("2002::/16", 16)];
 
-/// Whether two networks have an address in common.
+/// Returns whether two networks share an address.
 pub(super) fn meet(a: IpNet, b: IpNet) -> bool {
     a.contains(&b) || b.contains(&a)
 }
 
-/// All that a network stands for: itself, and the IPv4 network that it is another name of.
+/// Returns `network` and the IPv4 network embedded in it, if any.
 pub(super) fn meanings(network: IpNet) -> impl Iterator<Item = IpNet> {
     let translated = match network {
         IpNet::V6(v6) => translated(v6),
@@ -49,13 +49,13 @@ fn translated(network: Ipv6Net) -> Option<IpNet> {
     Some(Ipv4Net::new_assert(Ipv4Addr::from_bits(after as u32), prefix).trunc().into())
 }
 
-/// The network that forbids to touch `network`, and what it is.
+/// Returns the reserved network that overlaps `network`, with its description.
 pub(super) fn never(network: IpNet) -> Option<(IpNet, &'static str)> {
     let all = NEVER.iter().filter_map(|(text, what)| Some((text.parse::<IpNet>().ok()?, *what)));
     all.into_iter().find(|(never, _)| meet(*never, network))
 }
 
-/// An address that may be written as one of IPv6 and be one of IPv4.
+/// Converts an address to a host network, unwrapping IPv4-mapped addresses.
 pub(super) fn network_of(address: IpAddr) -> IpNet {
     address.to_canonical().into()
 }

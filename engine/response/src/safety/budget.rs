@@ -1,17 +1,17 @@
-//! How many effects responses may have in an hour, so that a flood of alerts cannot block a site.
+//! Hourly rate limit on effects, which stops a flood of alerts from blocking a whole site.
 
 use super::{Policy, Refusal};
 use serde::{Deserialize, Serialize};
 use std::collections::VecDeque;
 use threat::{Text, Timestamp};
 
-/// Seconds for which an effect counts.
+/// Length of the sliding window, in seconds.
 const HOUR: f64 = 3_600.0;
 
-/// The effects of the last hour. It is stored with the runs, so that a restart gives no new budget.
+/// The effects of the last hour. It is persisted with the runs, so a restart does not reset it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Budget {
-    /// In the order in which they were taken; as many as the policy allows in an hour, at most.
+    /// In charge order. The policy's hourly limit bounds the length.
     effects: VecDeque<Taken>,
 }
 
@@ -19,15 +19,15 @@ pub struct Budget {
 struct Taken {
     at: Timestamp,
     playbook: Text,
-    /// The durable key of the order that had the effect.
+    /// The key of the action request.
     key: Text,
 }
 
 impl Budget {
-    /// Counts an effect before it is had. One that is tried again with its key counts once.
+    /// Charges an effect before it is applied. A retry with the same key counts once.
     ///
     /// # Errors
-    /// [`Refusal::Spent`]; then nothing is counted.
+    /// Returns [`PolicyViolation::Spent`], without charging, if a limit has been reached.
     pub fn take(
         &mut self,
         policy: &Policy,
@@ -35,7 +35,8 @@ impl Budget {
         key: &str,
         now: Timestamp,
     ) -> Result<(), Refusal> {
-        // A clock that was set back must not set effects free: what seems to be later is kept.
+        // Retain entries with future timestamps, so that setting the clock back does not free
+        // budget.
         self.effects.retain(|taken| now.since(taken.at) < HOUR);
         if self.effects.iter().any(|taken| taken.key == key) {
             return Ok(());

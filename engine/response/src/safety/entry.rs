@@ -1,4 +1,4 @@
-//! An entry of a list of the policy: a network or the name of a host.
+//! Entries of the safety policy's protected lists.
 
 use super::address;
 use ipnet::IpNet;
@@ -8,17 +8,17 @@ use std::net::IpAddr;
 use std::str::FromStr;
 use threat::Text;
 
-/// An address, a network or the name of a host that is protected.
+/// A protected address, network or host name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub enum Entry {
-    /// All addresses of a network, or one.
+    /// A network or a single address.
     Network(IpNet),
-    /// A host. `dc1` is `dc1.corp.example`, too, since logs have either.
+    /// A host name. `dc1` also matches `dc1.corp.example`, because logs use both forms.
     Host(Text),
 }
 
-/// Why a text is no entry.
+/// The error for text that is not a valid entry.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0:?} is neither an address, nor a network, nor the name of a host")]
 pub struct NoEntry(String);
@@ -73,7 +73,7 @@ impl fmt::Display for Entry {
 }
 
 impl Entry {
-    /// The name of a host.
+    /// Returns the host name, if the entry is one.
     pub fn name(&self) -> Option<&str> {
         match self {
             Self::Host(name) => Some(name),
@@ -81,7 +81,7 @@ impl Entry {
         }
     }
 
-    /// Whether it is this host, or has this address.
+    /// Returns whether the entry matches a host name or address.
     pub fn is(&self, name: &str) -> bool {
         match name.parse::<IpAddr>() {
             Ok(address) => self.meets(address.into()),
@@ -89,19 +89,19 @@ impl Entry {
         }
     }
 
-    /// Whether it has an address in common with `network`.
+    /// Returns whether the entry shares an address with `network`.
     pub(super) fn meets(&self, network: IpNet) -> bool {
         matches!(self, Self::Network(own) if address::meet(*own, network))
     }
 
-    /// Whether it is the host of this name.
+    /// Returns whether the entry is the host called `name`.
     pub(super) fn is_host(&self, name: &str) -> bool {
         matches!(self, Self::Host(own) if is_same_host(own, name))
     }
 }
 
-/// Whether a text can be the name of a host. Some resolvers take `127.1` and `0x7f000001` for
-/// addresses, so a name does not end in a number.
+/// Returns whether `text` is a valid host name. The last label must not be numeric, because some
+/// resolvers parse `127.1` and `0x7f000001` as addresses.
 pub(crate) fn is_name(text: &str) -> bool {
     let labels = text.trim_end_matches('.').split('.');
     let last = labels.clone().next_back().unwrap_or_default();
@@ -113,7 +113,7 @@ pub(crate) fn is_name(text: &str) -> bool {
     !is_number && labels.into_iter().all(is_label)
 }
 
-/// Whether two names may be of one host: equal, or one is the short name of the other.
+/// Returns whether two names are equal or one is the short form of the other.
 pub(super) fn is_same_host(a: &str, b: &str) -> bool {
     let lower = |name: &str| name.trim_end_matches('.').to_lowercase();
     let (a, b) = (lower(a), lower(b));

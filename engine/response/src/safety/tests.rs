@@ -108,7 +108,7 @@ fn networks_are_limited_in_size() {
     }
     let wider = Policy { ipv4_prefix: 24, ..site() };
     assert_eq!(wider.check(&network("203.0.114.0/24")), Ok(()));
-    // One that has a protected address in it is refused for that.
+    // A network that contains a protected address is rejected for that reason.
     let refusal = wider.check(&network("203.0.113.0/24")).unwrap_err().to_string();
     assert!(refusal.ends_with("`proxies` of the safety policy has 203.0.113.9"), "{refusal}");
 }
@@ -157,7 +157,7 @@ fn ten_thousand_alerts_stop_at_the_budget() {
     let count = |done: Vec<bool>| done.into_iter().filter(|done| *done).count();
     assert_eq!(count((0..10_000).map(|i| take(i, "a", &format!("a{i}"))).collect()), 30);
     assert_eq!(count((10_000..20_000).map(|i| take(i, "b", &format!("b{i}"))).collect()), 20);
-    // What is tried again counts once, and an hour later others have room.
+    // A retry counts once, and the budget recovers after an hour.
     assert!(take(20_000, "a", "a3") && !take(20_000, "a", "new"));
     assert!(take(36_001, "a", "new"));
 }

@@ -1,7 +1,7 @@
-//! The host of a URL, as it has to be known to tell whom a block would hit.
+//! Extracts the host that blocking a URL would affect.
 
-/// The host of a URL with or without scheme: `shop.example` of `https://shop.example:8443/a?b`.
-/// `None` when it names none. A backslash is read as browsers read it.
+/// Returns the host of a URL with an optional scheme, such as `shop.example` for
+/// `https://shop.example:8443/a?b`. A backslash ends the authority, as in browsers.
 pub(crate) fn host(url: &str) -> Option<&str> {
     let url = url.trim();
     let rest = url.split_once("://").map_or(url, |(_, rest)| rest);

@@ -1,4 +1,4 @@
-//! Commands, agents and targets with their variables filled in.
+//! Substitutes variables into commands, agents and targets.
 
 use super::form::{Json, OneLine, Plain, Url, Xml, fill};
 use super::shell::Shell;
@@ -8,7 +8,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use serde_json::Value;
 use std::collections::BTreeMap;
 
-/// The command as it is to be given to an agent: variables filled in, base64 read.
+/// Returns the command with its base64 decoded and its variables substituted.
 pub fn command(command: &Command, seen: &Seen<'_>) -> Result<Command, Error> {
     let mut whole = read(command)?;
     match &mut whole {
@@ -22,7 +22,7 @@ pub fn command(command: &Command, seen: &Seen<'_>) -> Result<Command, Error> {
     Ok(whole)
 }
 
-/// The texts of a command in which variables may stand.
+/// Returns the parts of a command that may reference variables.
 pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
     Ok(match read(command)? {
         Command::Manual(line) | Command::Ssh(line) | Command::Bash(line) => vec![line.command],
@@ -34,7 +34,7 @@ pub fn texts(command: &Command) -> Result<Vec<String>, Error> {
     })
 }
 
-/// The command with text in the place of base64.
+/// Decodes the base64 properties of a command. A binary body stays encoded.
 fn read(command: &Command) -> Result<Command, Error> {
     let bytes =
         |property, coded: &str| STANDARD.decode(coded.trim()).map_err(|_| Error::Base64(property));
@@ -72,7 +72,7 @@ fn request(http: &mut Http, seen: &Seen<'_>) -> Result<(), Error> {
     Ok(())
 }
 
-/// The content of a request; its form is told by its type or by how it begins.
+/// Substitutes into a request body, choosing the escaping by its content type or first character.
 fn content(
     text: &str,
     headers: &BTreeMap<String, Vec<String>>,
@@ -91,7 +91,7 @@ fn content(
     }
 }
 
-/// The agent or target with its variables filled in and what is needed to log on.
+/// Returns the agent or target with its variables substituted and its credentials resolved.
 pub fn target(
     target: &Target,
     known: &BTreeMap<Id, Authentication>,
@@ -104,7 +104,8 @@ pub fn target(
     for (kind, addresses) in &mut whole.address {
         for address in addresses {
             let Value::String(text) = address else { continue };
-            // A value that is a whole URL is one; within a URL it must not lead elsewhere.
+            // A value that is the entire URL is used as is. A value inside a URL is
+            // percent-encoded, so that it cannot redirect the request.
             let part = kind == "url" && super::pieces(text).len() > 1;
             *text = if part { fill(text, seen, Url)? } else { one(text)? };
         }

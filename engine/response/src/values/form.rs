@@ -1,19 +1,19 @@
-//! The forms of text that values stand in, each with its own way to keep a value a value.
+//! Context-specific escaping of substituted values.
 
 use super::{Error, Piece, Seen, pieces};
 use crate::document::Variable;
 use std::fmt::Write;
 
-/// A form of text.
+/// The escaping rules for one kind of text.
 pub trait Form {
-    /// Reads what the author wrote.
+    /// Observes literal template text, to track the context.
     fn text(&mut self, _text: &str) {}
 
-    /// The value as it has to be written here, or why it cannot stand here.
+    /// Escapes `value` for the current context, or returns the reason that it is unsafe there.
     fn value(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str>;
 }
 
-/// The text with its variables filled in. The constants of a playbook are text of its author.
+/// Substitutes the variables in `text`. A playbook's own constants are trusted as literal text.
 pub fn fill(text: &str, seen: &Seen<'_>, mut form: impl Form) -> Result<String, Error> {
     let mut out = String::with_capacity(text.len());
     for piece in pieces(text) {
@@ -37,7 +37,7 @@ pub fn fill(text: &str, seen: &Seen<'_>, mut form: impl Form) -> Result<String, 
     Ok(out)
 }
 
-/// Text for people, and content of an unknown form.
+/// No escaping, for human-readable text and unknown content types.
 pub struct Plain;
 
 impl Form for Plain {
@@ -46,7 +46,7 @@ impl Form for Plain {
     }
 }
 
-/// One line, such as a header or a name.
+/// A single line, such as a header or a name.
 pub struct OneLine;
 
 impl Form for OneLine {
@@ -58,7 +58,7 @@ impl Form for OneLine {
     }
 }
 
-/// A part of a URL, or a field of a form.
+/// Percent-encoding, for URL components and form fields.
 pub struct Url;
 
 impl Form for Url {
@@ -79,7 +79,8 @@ impl Form for Url {
     }
 }
 
-/// JSON: a value within quotes is escaped; elsewhere it is a number, a dictionary or gets quotes.
+/// JSON escaping. Outside a string, numbers, booleans and dictionaries are inserted bare, and other
+/// values are quoted.
 #[derive(Default)]
 pub struct Json {
     quoted: bool,
@@ -112,7 +113,7 @@ impl Form for Json {
     }
 }
 
-/// XML: text or the value of an attribute.
+/// XML escaping, for text and attribute values.
 pub struct Xml;
 
 impl Form for Xml {

@@ -1,31 +1,31 @@
-//! Values in the text of a POSIX shell: quoted as the quotes around them want it.
+//! Escapes values in POSIX shell commands according to the surrounding quotes.
 
 use super::form::Form;
 use crate::document::Variable;
 
-/// Programs that read text of a language of their own: quotes of this shell do not hold in there.
+/// Programs that interpret their arguments as code, where this shell's quoting gives no protection.
 const INTERPRETERS: [&str; 24] = [
     "ash", "at", "awk", "bash", "csh", "dash", "eval", "fish", "gawk", "ksh", "mawk", "mysql",
     "node", "perl", "php", "psql", "python", "python3", "ruby", "sed", "sh", "ssh", "su", "xargs",
 ];
 
-/// Where in the text of a shell one is.
+/// The lexical state at the current position in a shell command.
 #[derive(Default)]
 pub struct Shell {
     quote: Option<char>,
     escaped: bool,
-    /// Something of the word was written already.
+    /// Whether the current word has started.
     in_word: bool,
-    /// A word that is no command was begun.
+    /// Whether the position is past the command name.
     in_arguments: bool,
-    /// The last character of the text.
+    /// The previous character.
     last: char,
-    /// What keeps quotes from holding, once it was seen.
+    /// The reason that quoting is unreliable from here on, if there is one.
     deep: Option<&'static str>,
 }
 
 impl Shell {
-    /// At the beginning of this text.
+    /// Creates the state for the start of `command`.
     pub fn new(whole: &str) -> Self {
         let mut words = whole.split(|c: char| !c.is_ascii_alphanumeric());
         let inner = words.any(|word| INTERPRETERS.contains(&word));
@@ -63,7 +63,7 @@ impl Shell {
     }
 }
 
-/// Letters that mean nothing to any shell.
+/// Returns whether `value` has only characters with no special meaning in any shell.
 fn is_plain(value: &str) -> bool {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"._:/@%+,=-".contains(&b);
     !value.is_empty() && value.bytes().all(plain)
@@ -76,7 +76,7 @@ impl Form for Shell {
 
     fn value(&mut self, variable: &Variable, value: &str) -> Result<String, &'static str> {
         let number = matches!(variable.kind.as_str(), "integer" | "long" | "float");
-        // Where quotes do not hold, words begin within them.
+        // Where quoting is unreliable, a new word can also start inside quotes.
         let begins = !self.in_word || (self.deep.is_some() && self.last.is_whitespace());
         if value.starts_with('-') && begins && !number {
             return Err("it begins with a hyphen and would be taken for an option");

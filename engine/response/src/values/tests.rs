@@ -39,7 +39,7 @@ fn requested(command_line: &str, content: &str, value: &str) -> Result<Http, Err
     }
 }
 
-/// What a POSIX shell makes of a text without variables, substitutions and operators: its words.
+/// Splits `text` into words like a POSIX shell. Panics on variables, substitutions and operators.
 fn words(text: &str) -> Vec<String> {
     let (mut words, mut word) = (Vec::new(), None::<String>);
     let mut chars = text.chars();

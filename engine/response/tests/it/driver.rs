@@ -1,5 +1,5 @@
-//! Everything around a run: agents and people that answer as the key of a question says, in an
-//! order that a seed says.
+//! A simulated environment for a run. Agents and users answer deterministically by key, in an order
+//! chosen by a seed.
 
 use response::document::Playbook;
 use response::order::Key;
@@ -7,7 +7,7 @@ use response::run::{Answer, Asked, Effect, Given, Input, Outcome, Run, Shown, St
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Timestamp;
 
-/// What is still to be answered, by key.
+/// Unanswered effects by key.
 type Open = BTreeMap<Key, Effect>;
 
 pub struct World {
@@ -15,16 +15,16 @@ pub struct World {
     now: Timestamp,
     open: Open,
     wake: Option<Timestamp>,
-    /// Orders that were given, to see that none is given twice.
+    /// Keys of the issued actions, used to detect duplicates.
     given: BTreeSet<Key>,
-    /// Orders that a person wanted once more: these are done then.
+    /// Actions that a user retried. These succeed on the retry.
     repeated: BTreeSet<Key>,
     seed: u64,
-    /// The run is stored, read and told so after each step.
+    /// Whether the run is serialized, restored and restarted after every step.
     killed: bool,
 }
 
-/// What is the same whatever the order of answers.
+/// The final state, which must be independent of the order of answers.
 #[derive(Debug, PartialEq)]
 pub struct End {
     pub outcome: Option<Outcome>,
@@ -75,7 +75,7 @@ impl World {
         };
         let effects = self.run.step(self.now, input);
         self.take(effects, again);
-        // What the run left behind needs no answer; the rest was told before.
+        // Abandoned effects need no answer. All others must have been emitted already.
         let open = self.run.open();
         self.open.retain(|_, effect| open.contains(effect));
         assert_eq!(self.open.len(), open.len(), "{open:#?}");
@@ -91,7 +91,7 @@ impl World {
         }
     }
 
-    /// Answers one thing; false if nothing is left to wait for.
+    /// Answers one pending effect. Returns `false` if the run is waiting for nothing.
     fn go_on(&mut self) -> bool {
         if self.open.is_empty() {
             let Some(wake) = self.wake.take() else { return false };
@@ -124,7 +124,7 @@ impl World {
         panic!("no end: {:#?}", self.run.steps());
     }
 
-    /// Answers a few things, then stops the run.
+    /// Gives up to `answers` answers and then stops the run.
     pub fn stop_after(mut self, answers: u8) -> End {
         for _ in 0..answers {
             if self.run.outcome().is_none() {
@@ -136,7 +136,7 @@ impl World {
     }
 }
 
-/// The answer that the first digits of a key stand for.
+/// Derives an answer from `chance`, which comes from the first digits of the key.
 fn answer(key: Key, effect: &Effect, chance: u32) -> Input {
     let reason = "chance".to_owned();
     let question = match (effect, chance % 7) {

@@ -1,4 +1,4 @@
-//! What holds for each playbook that is accepted.
+//! Properties that hold for every accepted playbook.
 
 use crate::driver::World;
 use crate::made_up::{called, playbook, specs};
@@ -21,7 +21,7 @@ proptest! {
 
     #[test]
     fn what_is_accepted_ends_or_waits_for_something_named(specs in specs(), seed: u64) {
-        // Loops around steps that do not change their condition are refused.
+        // Loops that never change their condition are rejected.
         if let Some(playbook) = accepted(&playbook(&specs, true)) { eprintln!("ACC");
             World::new(playbook, &inner(), seed, false).finish();
         }

@@ -1,11 +1,11 @@
-//! Playbooks of any shape: steps of all kinds that lead to later ones.
+//! Generates arbitrary playbooks, with steps of every kind that lead only to later steps.
 
 use proptest::prelude::*;
 use response::document::EXTENSION;
 use serde_json::{Value, json};
 use std::collections::BTreeSet;
 
-/// A step in numbers: its kind, where it leads, and what else it has.
+/// The random parameters of a step: its kind, its successors and its option flags.
 #[derive(Clone, Debug)]
 pub struct Spec {
     kind: u8,
@@ -58,13 +58,14 @@ fn around(steps: Value, n: usize, start: &str) -> Value {
     playbook
 }
 
-/// What steps of [`playbook`] call.
+/// Returns the playbook that the steps of [`playbook`] call.
 pub fn called() -> Value {
     let step = id("action", 99);
     around(json!({ &step: action("ssh", "called", &end()) }), 2, &step)
 }
 
-/// A playbook. With `shared` variables, loops are around any steps; else each has one of its own.
+/// Builds a playbook. If `shared` is set, loops use a shared variable and arbitrary bodies.
+/// Otherwise each loop has its own variable and body.
 pub fn playbook(specs: &[Spec], shared: bool) -> Value {
     let name =
         |n: usize| specs.get(n).map_or_else(end, |spec| id(KINDS[usize::from(spec.kind)], n + 1));

@@ -1,4 +1,4 @@
-//! Playbooks of others and made-up ones, from the document to the end of their runs.
+//! End-to-end tests that run third-party and generated playbooks from the document to completion.
 
 #![allow(
     missing_docs,
@@ -13,7 +13,7 @@ mod laws;
 mod made_up;
 mod soarca;
 
-/// For properties whose inputs are the same in each run.
+/// Returns a proptest configuration with a fixed seed.
 fn seeded() -> proptest::test_runner::Config {
     proptest::test_runner::Config {
         cases: 96,

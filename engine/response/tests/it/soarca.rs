@@ -1,4 +1,4 @@
-//! The examples of SOARCA, an orchestrator with a dialect of its own.
+//! Tests with the example playbooks of SOARCA, an orchestrator with its own CACAO dialect.
 
 use response::check::{Grade, check, import};
 use response::document::{Command, Playbook};
@@ -6,7 +6,7 @@ use response::run::{Answer, Asked, Effect, Input, Outcome, Run, Start};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Timestamp;
 
-/// An example, unless the public data is not there.
+/// Reads an example, or returns `None` if the public data set is missing.
 fn example(name: &str) -> Option<String> {
     let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/cacao/soarca/examples");
     let text = std::fs::read_to_string(format!("{folder}/{name}-playbook.json")).ok();
@@ -16,7 +16,7 @@ fn example(name: &str) -> Option<String> {
     text
 }
 
-/// It as it is taken.
+/// Imports an example.
 fn taken(name: &str) -> Option<Playbook> {
     let report = import(&example(name)?);
     let problems = format!("{name}: {:#?}", report.problems);
@@ -45,7 +45,7 @@ fn begin(name: &str) -> Option<(Run, Vec<Effect>)> {
     Some(Run::start(NOW, start).unwrap())
 }
 
-/// Runs an example to its end and gives the commands, with the name of each target.
+/// Runs an example to completion and returns each command with its target's name.
 fn played(name: &str) -> Option<Vec<(Command, String)>> {
     let (mut run, mut effects) = begin(name)?;
     let mut commands = Vec::new();

@@ -1,6 +1,6 @@
-//! The typed parts of events: one struct for each class, and the words that they use.
+//! The class-specific fields of events: one struct per class, and the enums they use.
 //!
-//! Every field is optional where a sensor may not tell it. Nothing here knows of formats.
+//! A field is optional if a sensor may omit it. These types are independent of any log format.
 
 use crate::Text;
 use serde::{Deserialize, Serialize};
@@ -17,13 +17,13 @@ pub enum Protocol {
     Udp,
     /// ICMP (1) or ICMPv6 (58).
     Icmp,
-    /// Not told, or another.
+    /// Unknown or another protocol.
     #[default]
     Other,
 }
 
 impl Protocol {
-    /// Lower-case name as Zeek and Sigma write it.
+    /// Returns the lowercase name used by Zeek and Sigma.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Tcp => "tcp",
@@ -33,7 +33,7 @@ impl Protocol {
         }
     }
 
-    /// By name in any case; what is unknown is `Other`.
+    /// Parses a case-insensitive name or a protocol number. Unknown values become `Other`.
     pub fn parse(text: &str) -> Self {
         let is = |name: &str| text.eq_ignore_ascii_case(name);
         if is("tcp") || text == "6" {
@@ -48,7 +48,7 @@ impl Protocol {
     }
 }
 
-/// How a connection went: Zeek's thirteen `conn_state` values.
+/// The state of a connection, as one of Zeek's thirteen `conn_state` values.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
@@ -78,13 +78,13 @@ pub enum ConnState {
     SH,
     /// Responder sent SYN-ACK then FIN, no SYN seen.
     SHR,
-    /// No SYN seen, midstream traffic, or not told.
+    /// No SYN seen, midstream traffic, or unknown.
     #[default]
     OTH,
 }
 
 impl ConnState {
-    /// All, in the order of their discriminants.
+    /// All states, in discriminant order.
     pub const ALL: [Self; 13] = [
         Self::S0,
         Self::S1,
@@ -101,7 +101,7 @@ impl ConnState {
         Self::OTH,
     ];
 
-    /// Zeek's name.
+    /// Returns Zeek's name for the state.
     pub const fn name(self) -> &'static str {
         match self {
             Self::S0 => "S0",
@@ -120,25 +120,23 @@ impl ConnState {
         }
     }
 
-    /// By Zeek's name.
+    /// Parses Zeek's name for a state.
     pub fn parse(text: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|s| s.name() == text)
     }
 
-    /// The attempt got no conversation: unanswered, rejected or broken off at once.
+    /// Returns whether the attempt was unanswered, rejected or aborted before it was established.
     pub const fn failed(self) -> bool {
         matches!(self, Self::S0 | Self::REJ | Self::RSTOS0 | Self::RSTRH | Self::SH | Self::SHR)
     }
 }
 
-/// A network flow: one connection, both directions. "orig" is the side that started it.
+/// A bidirectional network flow. The `orig` side initiated it.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Flow {
-    /// Transport protocol.
     pub protocol: Protocol,
-    /// Application protocol, as the sensor found it (`dns`, `ssl`, `http`).
+    /// The application protocol detected by the sensor (`dns`, `ssl`, `http`).
     pub service: Option<Text>,
-    /// How it went.
     pub state: ConnState,
     /// Seconds from first to last packet.
     pub duration: Option<f64>,
@@ -158,26 +156,26 @@ pub struct Flow {
     pub missed_bytes: Option<u64>,
     /// Zeek's history letters.
     pub history: Option<Text>,
-    /// The originator is inside.
+    /// Whether the originator is on the local network.
     pub local_orig: Option<bool>,
-    /// The responder is inside.
+    /// Whether the responder is on the local network.
     pub local_resp: Option<bool>,
 }
 
 impl Flow {
-    /// Bytes that the originator sent: payload, or what was on the wire where a sensor counts
-    /// nothing else, as Suricata and routers do.
+    /// Returns the bytes sent by the originator: payload bytes, or wire bytes for sensors that
+    /// report only those, such as Suricata and routers.
     pub fn sent(&self) -> Option<u64> {
         self.orig_bytes.or(self.orig_ip_bytes)
     }
 
-    /// As [`Self::sent`], of the responder.
+    /// Like [`Self::sent`], but for the responder.
     pub fn received(&self) -> Option<u64> {
         self.resp_bytes.or(self.resp_ip_bytes)
     }
 }
 
-/// An HTTP request with its answer.
+/// An HTTP request and its response.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Http {
     /// `GET`, `POST`, ...
@@ -190,30 +188,30 @@ pub struct Http {
     pub referrer: Option<Text>,
     /// The `User-Agent` header.
     pub user_agent: Option<Text>,
-    /// Status of the answer.
+    /// The response status code.
     pub status: Option<u16>,
-    /// Body bytes sent.
+    /// The size of the request body.
     pub request_bytes: Option<u64>,
-    /// Body bytes answered.
+    /// The size of the response body.
     pub response_bytes: Option<u64>,
-    /// Media type of the answer.
+    /// The media type of the response.
     pub mime: Option<Text>,
 }
 
-/// A DNS query with its answer.
+/// A DNS query and its response.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Dns {
-    /// The name asked for.
+    /// The queried name.
     pub query: Option<Text>,
     /// Record type (`A`, `TXT`).
     pub qtype: Option<Text>,
-    /// Answer code (`NOERROR`, `NXDOMAIN`).
+    /// Response code (`NOERROR`, `NXDOMAIN`).
     pub rcode: Option<Text>,
     /// Answers as text.
     pub answers: Vec<Text>,
-    /// Seconds from query to answer.
+    /// Seconds from query to response.
     pub rtt: Option<f64>,
-    /// The server refused.
+    /// Whether the server rejected the query.
     pub rejected: Option<bool>,
 }
 
@@ -236,27 +234,24 @@ pub struct Tls {
     pub subject: Option<Text>,
     /// Certificate issuer.
     pub issuer: Option<Text>,
-    /// How the chain validated (`ok`, or OpenSSL's words).
+    /// The result of chain validation: `ok` or OpenSSL's error message.
     pub validation: Option<Text>,
 }
 
-/// What an authentication record says happened.
+/// The result of an authentication attempt.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// It worked.
     Success,
-    /// It was refused.
     Failure,
-    /// Not told.
     #[default]
     Unknown,
 }
 
 impl Outcome {
-    /// Lower-case name.
+    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Success => "success",
@@ -266,23 +261,22 @@ impl Outcome {
     }
 }
 
-/// What kind of authentication record it is.
+/// The kind of an authentication event.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
 pub enum AuthActivity {
-    /// A session begins, or was tried.
+    /// A logon or logon attempt.
     #[default]
     Logon,
-    /// A session ends.
     Logoff,
-    /// Switching account (su, sudo).
+    /// An account switch (su, sudo).
     Switch,
 }
 
 impl AuthActivity {
-    /// Lower-case name.
+    /// Returns the lowercase name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Logon => "logon",
@@ -295,17 +289,15 @@ impl AuthActivity {
 /// A logon, logoff or account switch.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Authentication {
-    /// What it is.
     pub activity: AuthActivity,
-    /// How it ended.
     pub outcome: Outcome,
-    /// The service that decided (`sshd`, `su`, `ftpd`, `kerberos`).
+    /// The authenticating service (`sshd`, `su`, `ftpd`, `kerberos`).
     pub service: Option<Text>,
     /// `password`, `publickey`, ...
     pub method: Option<Text>,
     /// The account does not exist.
     pub invalid_user: bool,
-    /// Attempts that this record stands for; at least 1.
+    /// The number of attempts that this record represents, at least 1.
     pub attempts: u32,
     /// Client software.
     pub client: Option<Text>,
@@ -313,7 +305,7 @@ pub struct Authentication {
     pub server: Option<Text>,
 }
 
-/// Another product's alert.
+/// An alert from another product.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Finding {
     /// Signature or notice name.
@@ -322,24 +314,22 @@ pub struct Finding {
     pub category: Option<Text>,
     /// Signature id.
     pub rule_id: Option<Text>,
-    /// The product's severity, mapped to ours.
+    /// The product's severity, mapped to Watchfire's scale.
     pub severity: crate::Severity,
-    /// What it says.
     pub message: Option<Text>,
-    /// What the product did (`allowed`, `blocked`).
+    /// The action that the product took (`allowed`, `blocked`).
     pub action: Option<Text>,
 }
 
-/// A file seen on the network.
+/// A file observed on the network.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct FileSeen {
     /// Media type.
     pub mime: Option<Text>,
-    /// File name.
     pub name: Option<Text>,
     /// Bytes seen.
     pub bytes: Option<u64>,
-    /// Protocol that carried it.
+    /// The protocol that carried the file.
     pub source: Option<Text>,
     /// MD5 in hex.
     pub md5: Option<Text>,
@@ -349,11 +339,10 @@ pub struct FileSeen {
     pub sha256: Option<Text>,
 }
 
-/// A protocol violation or oddity.
+/// A protocol violation or anomaly.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Oddity {
-    /// Its name (Zeek `weird`, Suricata `anomaly.event`).
+    /// The anomaly's name (Zeek `weird`, Suricata `anomaly.event`).
     pub name: Text,
-    /// More about it.
     pub detail: Option<Text>,
 }

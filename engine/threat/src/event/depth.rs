@@ -1,16 +1,16 @@
-//! Keeps nested values from overflowing the stack of whoever reads them: a codec bounds lengths,
-//! not recursion.
+//! A recursion limit for deserializing nested values. The codec bounds lengths but not depth, so
+//! hostile input could otherwise overflow the stack.
 
 use crate::limits::VALUE_DEPTH;
 use serde::de::{Deserialize, Deserializer, Error};
 use std::cell::Cell;
 
 thread_local! {
-    /// How deep in values this thread is.
+    /// The current nesting depth on this thread.
     static DEPTH: Cell<usize> = const { Cell::new(0) };
 }
 
-/// One level, until it is dropped, whichever way its reading ends.
+/// An RAII guard for one level of nesting.
 struct Level;
 
 impl Level {
@@ -29,7 +29,7 @@ impl Drop for Level {
     }
 }
 
-/// Reads what lies inside of a value.
+/// Deserializes the contents of a nested value, failing at the depth limit.
 pub(super) fn bounded<'de, T, D>(deserializer: D) -> Result<T, D::Error>
 where
     T: Deserialize<'de>,
@@ -59,13 +59,13 @@ mod tests {
         assert_eq!(codec::decode::<Value>(1, &bytes).unwrap(), deepest);
         let bytes = codec::encode(1, &nested(VALUE_DEPTH + 1)).unwrap();
         assert!(codec::decode::<Value>(1, &bytes).unwrap_err().to_string().contains("too deep"));
-        // A list in a list and so on, a million times: its tag and its length, again and again.
+        // A million nested lists: the list tag and a length of one, repeated.
         let list = codec::encode(1, &Value::List(vec![])).unwrap();
         let (tag, one) = (&list[1..5], 1u64.to_le_bytes());
         let hostile: Vec<u8> =
             [1].into_iter().chain([tag, &one].concat().repeat(1_000_000)).collect();
         assert!(codec::decode::<Value>(1, &hostile).is_err());
-        // What failed left no trace.
+        // The failed decodes must have restored the depth counter.
         let bytes = codec::encode(1, &deepest).unwrap();
         assert!(codec::decode::<Value>(1, &bytes).is_ok());
     }

@@ -1,38 +1,38 @@
-//! The start of a process, as whatever wrote it down tells of it: Sysmon and the security log of
-//! Windows, auditd and Sysmon for Linux.
+//! A common view of process creation events from Sysmon, the Windows Security log, auditd and
+//! Sysmon for Linux.
 
 use super::{Event, Value};
 
-/// What is known of a process that was started; texts are lent from the event.
+/// The details of a started process, borrowed from its event.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Process<'e> {
-    /// Its program, with the path where it is told.
+    /// The executable, with its path if logged.
     pub program: &'e str,
-    /// How it was called; empty where that is not logged.
+    /// The command line, or empty if not logged.
     pub command_line: &'e str,
-    /// The program that started it; empty where that is not told.
+    /// The parent executable, or empty if not logged.
     pub parent: &'e str,
-    /// For whom it runs.
+    /// The account that runs the process.
     pub user: &'e str,
-    /// Its rights, in the words of the log.
+    /// The integrity level, as logged.
     pub integrity: &'e str,
-    /// What names it on its host.
+    /// The process ID or GUID, unique on its host.
     pub id: Option<&'e Value>,
-    /// What names its parent there.
+    /// The parent's process ID or GUID.
     pub parent_id: Option<&'e Value>,
 }
 
-/// The fields that only the start of a process has.
+/// Fields that only process creation events have.
 const MARKS: [&str; 2] = ["CommandLine", "NewProcessName"];
 
 impl Event {
-    /// Whether it is the start of a process.
+    /// Returns whether this is a process creation event.
     #[inline]
     pub fn starts_process(&self) -> bool {
         self.is_of_host() && MARKS.iter().any(|name| self.extra(name).is_some())
     }
 
-    /// The process that it is the start of.
+    /// Returns the started process, if this is a process creation event.
     pub fn process(&self) -> Option<Process<'_>> {
         if !self.starts_process() {
             return None;
@@ -40,7 +40,7 @@ impl Event {
         let text = |names: &[&str]| {
             names.iter().find_map(|name| self.extra(name).and_then(Value::as_str)).unwrap_or("")
         };
-        // The security log names the parent by `ProcessId`, and others the process itself.
+        // `ProcessId` is the parent in the Security log, but the process itself in other logs.
         const IDS: [[&str; 2]; 3] = [
             ["ProcessGuid", "ParentProcessGuid"],
             ["NewProcessId", "ProcessId"],
@@ -59,7 +59,7 @@ impl Event {
     }
 }
 
-/// The name of a program without its folders.
+/// Returns the last component of a Windows or Unix path.
 pub fn file_name(path: &str) -> &str {
     path.rsplit(['\\', '/']).next().unwrap_or(path)
 }

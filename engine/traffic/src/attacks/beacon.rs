@@ -1,5 +1,5 @@
-//! Command and control: a taken-over desk calls its controller over TLS at regular times with
-//! little to say, and now and then gets a task and answers with more.
+//! C2 beaconing. A compromised workstation makes small, periodic TLS connections to its controller,
+//! and occasionally exchanges more data for a task.
 
 use super::{Plan, Planned, host, own_domain};
 use crate::Behaviour;
@@ -11,9 +11,9 @@ use crate::record::{QType, RCode};
 use std::net::IpAddr;
 use threat::{Text, Timestamp};
 
-/// Calls between tasks, on average.
+/// Mean number of beacons between tasks.
 const CALLS_PER_TASK: f64 = 45.0;
-/// Seconds that the controller's address may be kept.
+/// DNS TTL of the controller's address, in seconds.
 const TTL: f64 = 300.0;
 
 pub(super) fn plan(plan: &mut Plan<'_>, period: f64, jitter: f64, label: &mut Label) -> Planned {
@@ -43,7 +43,7 @@ struct Beacon {
     controller: IpAddr,
     name: Text,
     known_until: Timestamp,
-    /// Exchanges left of the present task.
+    /// Exchanges remaining in the current task.
     tasks: u32,
     software: u64,
 }

@@ -1,5 +1,5 @@
-//! Guessing SSH passwords from outside: one address, or a botnet that shares a list; perhaps right
-//! in the end, and then someone looks around.
+//! SSH brute force from one external address, or from a botnet that shares a word list. It can end
+//! with a successful login and an interactive session.
 
 use super::{Plan, Planned, host};
 use crate::Behaviour;
@@ -12,15 +12,15 @@ use crate::net::Net;
 use crate::world::{Machine, Role};
 use threat::{Text, Timestamp};
 
-/// What is guessed first everywhere; `root` as often as all others together.
+/// Commonly guessed accounts. `root` is tried as often as all of these together.
 const ACCOUNTS: [&str; 16] = [
     "admin", "test", "ubuntu", "oracle", "postgres", "user", "guest", "git", "ftpuser", "deploy",
     "pi", "hadoop", "www-data", "mysql", "jenkins", "support",
 ];
-/// Tools that guess, as they name themselves.
+/// Client banners of brute-force tools.
 const TOOLS: [&str; 4] =
     ["SSH-2.0-libssh2_1.10.0", "SSH-2.0-libssh_0.9.6", "SSH-2.0-Go", "SSH-2.0-paramiko_2.8.1"];
-/// Guessing connections before the right one, at intensity 1.
+/// Number of failed connections before the successful one.
 const BEFORE_SUCCESS: f64 = 260.0;
 
 pub(super) fn plan(plan: &mut Plan<'_>, sources: u16, success: bool, label: &mut Label) -> Planned {
@@ -34,10 +34,10 @@ pub(super) fn plan(plan: &mut Plan<'_>, sources: u16, success: bool, label: &mut
         .collect();
     let lucky = plan.rng.below(plan.world.people.len());
     let victim = &plan.world.people[lucky];
-    // A single source is fast; a botnet stays below what one address may do and is slower overall.
+    // A single source is fast. A botnet stays below per-address limits and is slower overall.
     let gap = if sources == 1 { 2.2 } else { 3.5 } / plan.intensity;
     let right = (success).then(|| (victim.name.clone(), victim.uid));
-    // A short campaign that succeeds must get there before its end.
+    // A short campaign must reach its successful login before it ends.
     let room = plan.end.since(plan.start) / gap * 0.8;
     let guesses = BEFORE_SUCCESS.min(room).max(1.0) as u32;
     let tool = TOOLS[plan.rng.below(TOOLS.len())];

@@ -1,5 +1,5 @@
-//! Data in DNS: long names under one domain carry it out, answers carry commands in, all through
-//! the organisation's own resolver; bursts while there is something to carry, polling otherwise.
+//! DNS tunnelling through the organization's resolver. Long names under one domain carry data out,
+//! and the answers carry commands in. The tunnel alternates between bursts and idle polling.
 
 use super::{Plan, Planned, host, own_domain};
 use crate::Behaviour;
@@ -33,13 +33,13 @@ struct Tunnel {
     intensity: f64,
     record: TunnelRecord,
     domain: String,
-    /// Questions left of the present burst.
+    /// Queries remaining in the current burst.
     burst: usize,
     sequence: usize,
 }
 
 impl Tunnel {
-    /// A counter and payload in one to three labels, under 253 characters in all.
+    /// Builds a query name of under 253 characters: a counter and a payload in one to three labels.
     fn name(&mut self, loaded: bool) -> Text {
         let rng = &mut self.client.rng;
         self.sequence = (self.sequence + 1) % 65_536;

@@ -1,5 +1,4 @@
-//! Uploads to a host that nobody in the house has talked to before: a few large ones, or many small
-//! pieces over hours.
+//! Exfiltration to a previously unseen host, in a few large uploads or many small ones over hours.
 
 use super::{Plan, Planned, host, own_domain};
 use crate::Behaviour;
@@ -15,7 +14,7 @@ use threat::{Text, Timestamp};
 pub(super) fn plan(plan: &mut Plan<'_>, slow: bool, label: &mut Label) -> Planned {
     let (victim, _) = plan.victim();
     label.actors.push(host(victim.addr));
-    // Pieces, median bytes of one, median seconds between.
+    // Number of uploads, median size in bytes, and median gap in seconds.
     let (pieces, bytes, gap) = if slow {
         (between(&mut plan.rng, 60, 160), 4e6, 150.0)
     } else {
@@ -32,7 +31,7 @@ pub(super) fn plan(plan: &mut Plan<'_>, slow: bool, label: &mut Label) -> Planne
     vec![(plan.start, Box::new(upload))]
 }
 
-/// Uploads piece by piece. The insider ends with one, too.
+/// A series of uploads. The insider campaign also ends with one.
 pub(super) struct Upload {
     client: Client,
     end: Timestamp,

@@ -1,5 +1,5 @@
-//! Attacks that hosts themselves tell of: a taken-over Windows desk from which a server is reached,
-//! and a Linux web server that obeys strangers. Their steps are stories, as ordinary days are.
+//! Attacks that appear in host logs: a compromised Windows workstation that pivots to a server, and
+//! a web shell on a Linux server. Like benign host activity, their steps are scripted as stories.
 
 use super::{Plan, Planned, host, own_domain};
 use crate::campaign::CampaignKind;
@@ -33,7 +33,7 @@ pub(super) fn plan(plan: &mut Plan<'_>, seed: u64, label: &mut Label) -> Planned
     vec![(plan.start, Box::new(told))]
 }
 
-/// As the machine calls itself in its logs.
+/// Returns the host name that appears in the machine's own logs.
 fn name(machine: &Machine) -> String {
     if machine.linux { machine.name.to_string() } else { crate::hosts::full_name(machine).into() }
 }

@@ -1,5 +1,5 @@
-//! An insider: a real account at an hour when its owner never works, on servers that they never
-//! use, copying much more than ever; then an upload.
+//! An insider. A valid account copies unusually large volumes, outside its owner's hours and from
+//! servers that the owner never uses, and then uploads them.
 
 use super::exfiltration::Upload;
 use super::{Plan, Planned, host, own_domain, unusual_server};
@@ -18,26 +18,27 @@ use threat::entropy::Rng;
 use threat::event::ConnState;
 use threat::{Text, Timestamp};
 
-/// Between these hours nobody works: evening and morning.
+/// The evening and morning hours between which no employee works.
 const NIGHT: (f64, f64) = (21.5, 5.5);
-/// Copies at intensity 1.
+/// Number of copies at intensity 1.
 const COPIES: f64 = 14.0;
 
-/// Some time at night in the first half of the scenario's nights, or `otherwise` when it has none.
+/// Picks a time in the first half of the scenario's night hours, or returns `fallback` if it has
+/// none.
 pub(super) fn unusual_hour(scenario: &Scenario, otherwise: Timestamp, rng: &mut Rng) -> Timestamp {
     let steps = (scenario.duration / 1_800.0) as usize;
     let nights: Vec<Timestamp> = (0..steps)
         .map(|i| scenario.start.plus_secs(1_800.0 * i as f64))
         .filter(|&t| hour_of_day(t) >= NIGHT.0 || hour_of_day(t) < NIGHT.1)
         .collect();
-    // Early enough that the rest of the night is in the scenario, too.
+    // Start early enough that the campaign fits into the scenario.
     let night = nights.get(rng.below((nights.len() / 2).max(1)));
     night.map_or(otherwise, |t| t.plus_secs(rng.range(0.0, 1_500.0)))
 }
 
 pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
     let world = plan.world;
-    // Somebody who is off at that time and does not administer servers anyway, if there is one.
+    // Prefer an off-duty user without administrator rights.
     let at = plan.start;
     let fits = |i: &usize| !world.people[*i].admin && !world.people[*i].rhythm.active(at);
     let off: Vec<usize> = (0..world.people.len()).filter(fits).collect();
@@ -73,7 +74,7 @@ struct Insider {
     client: Client,
     end: Timestamp,
     servers: Vec<Machine>,
-    /// Copies still to make.
+    /// Number of copies remaining.
     copies: u32,
     bytes: f64,
     account: (Text, u32),
@@ -94,7 +95,7 @@ impl Behaviour for Insider {
         let bytes = lognormal(rng, self.bytes, 0.6) as u64;
         let shape = Shape { turns: between(rng, 30, 90), ..Shape::new(bytes / 400, bytes, 0.0) };
         let done = if server.linux {
-            // Not a usual account there: sometimes the first password is another server's.
+            // The user rarely logs in here, and sometimes tries another server's password first.
             let wrong = rng.below(3) as u32 / 2;
             let login = Login {
                 user: self.account.0.clone(),

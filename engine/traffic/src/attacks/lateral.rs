@@ -1,5 +1,5 @@
-//! Lateral movement: from one taken-over desk into many machines within an hour, by SMB, remote
-//! desktop, remote management and SSH, under an administrator's stolen name.
+//! Lateral movement. Within an hour, a compromised workstation uses stolen administrator
+//! credentials to reach many machines over SMB, RDP, WinRM and SSH.
 
 use super::{Plan, Planned, host};
 use crate::Behaviour;
@@ -14,9 +14,9 @@ use threat::entity::Entity;
 use threat::event::ConnState;
 use threat::{Text, Timestamp};
 
-/// Machines reached at intensity 1.
+/// Number of machines reached at intensity 1.
 const REACHED: f64 = 22.0;
-/// Seconds in which it happens.
+/// Duration of the movement, in seconds.
 const SPAN: f64 = 3_000.0;
 
 pub(super) fn plan(plan: &mut Plan<'_>, label: &mut Label) -> Planned {
@@ -45,7 +45,7 @@ struct Spread {
     client: Client,
     end: Timestamp,
     gap: f64,
-    /// Still to reach.
+    /// Machines not yet reached.
     targets: Vec<Machine>,
     account: (Text, u32),
 }
@@ -70,7 +70,7 @@ impl Spread {
         login.run(net, &mut self.client, now, target);
     }
 
-    /// The administrative share: a tool goes there and is started as a service.
+    /// Copies a tool to the administrative share and starts it as a service.
     fn share(&mut self, net: &mut Net, now: Timestamp, target: &Machine) {
         let c = &mut self.client;
         let tool = pareto(&mut c.rng, 3e5, 1.3, 2e7) as u64;
@@ -99,7 +99,7 @@ impl Behaviour for Spread {
         }
         let target = self.targets.pop()?;
         let open = target.open_ports();
-        // Is anything there? The usual doors are tried first.
+        // Probe the usual remote access ports first.
         for port in [445u16, 3_389, 5_985, 22] {
             if !open.contains(&port) && self.client.rng.chance(0.35) {
                 let before = now.plus_secs(0.2 * self.client.rng.unit());

@@ -1,5 +1,5 @@
-//! The attackers. Each campaign draws its actors, targets and times from the seed and its place,
-//! acts through the same clients as everybody, and labels every record that it causes.
+//! Attack campaigns. Each derives its actors, targets and timing from the seed and its index. It
+//! uses the same clients as benign traffic, and labels every record that it causes.
 
 mod beacon;
 mod brute_force;
@@ -22,13 +22,13 @@ use threat::Timestamp;
 use threat::entity::{Entity, Host};
 use threat::entropy::Rng;
 
-/// A campaign ready to run.
+/// A planned campaign.
 pub(super) struct Attack {
     pub label: Label,
     pub behaviours: Vec<(Timestamp, Box<dyn Behaviour + Send>)>,
 }
 
-/// What every attack is planned from.
+/// The inputs for planning an attack.
 struct Plan<'a> {
     world: &'a World,
     rng: Rng,
@@ -39,18 +39,18 @@ struct Plan<'a> {
 }
 
 impl Plan<'_> {
-    /// An attacker's client; its own stream of randomness.
+    /// Creates an attacker's client with its own random stream.
     fn client(&mut self, addr: IpAddr, linux: bool) -> Client {
         Client::new(Rng::new(self.rng.next_u64()), addr, linux).for_campaign(self.id)
     }
 
-    /// A desk that has been taken over, with the place of the person who sits there.
+    /// Picks a compromised workstation. Returns it with the index of its user.
     fn victim(&mut self) -> (Machine, usize) {
         let person = self.rng.below(self.world.people.len());
         (self.world.machines[self.world.people[person].desk].clone(), person)
     }
 
-    /// A client on such a machine.
+    /// Creates an attacker's client on `machine`.
     fn on(&mut self, machine: &Machine) -> Client {
         self.client(machine.addr, machine.linux)
     }
@@ -60,7 +60,7 @@ fn host(addr: IpAddr) -> Entity {
     Entity::Host(Host::Ip(addr))
 }
 
-/// Plans the campaign at that place of the scenario.
+/// Plans the campaign with this index in the scenario.
 pub(super) fn plan(
     scenario: &Scenario,
     place: usize,
@@ -99,7 +99,7 @@ pub(super) fn plan(
 
 type Planned = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
 
-/// A domain that the attacker registered for this campaign.
+/// Generates a domain that the attacker registered for this campaign.
 fn own_domain(plan: &mut Plan<'_>) -> String {
     loop {
         let rank = 8 + plan.rng.below(1_000);
@@ -110,7 +110,7 @@ fn own_domain(plan: &mut Plan<'_>) -> String {
     }
 }
 
-/// Servers other than some roles that everybody uses.
+/// Returns whether `machine` is a server that ordinary users do not access.
 fn unusual_server(machine: &Machine) -> bool {
     matches!(machine.role, Role::Database | Role::Backup | Role::App | Role::Build | Role::Monitor)
 }

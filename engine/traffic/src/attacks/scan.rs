@@ -1,4 +1,4 @@
-//! Port scans as tools do them: many ports of one machine, one port of a subnet, or slowly both.
+//! Port scans: vertical (many ports of one machine), horizontal (one port across subnets) and slow.
 
 use super::{Plan, Planned, host};
 use crate::Behaviour;
@@ -13,17 +13,17 @@ use std::net::IpAddr;
 use threat::Timestamp;
 use threat::event::{ConnState, Protocol};
 
-/// Ports that a tool tries of one machine, most likely first.
+/// The ports that scanners try first, in order of likelihood.
 const COMMON: [u16; 24] = [
     80, 23, 443, 21, 22, 25, 3389, 110, 445, 139, 143, 53, 135, 3306, 8080, 1723, 111, 995, 993,
     5900, 1025, 587, 8888, 5432,
 ];
-/// Ports worth trying of a whole subnet.
+/// Ports commonly swept across a subnet.
 const SWEPT: [u16; 6] = [445, 22, 3389, 80, 5985, 1433];
 
 pub(super) fn plan(plan: &mut Plan<'_>, shape: ScanShape, label: &mut Label) -> Planned {
     let (victim, _) = plan.victim();
-    // Scans of one server come from outside as often as from inside; sweeps come from inside.
+    // A vertical scan may come from outside. Sweeps always come from inside.
     let outside = shape == ScanShape::Vertical && plan.rng.chance(0.4);
     let addr = if outside { plan.world.fresh(&mut plan.rng) } else { victim.addr };
     label.actors.push(host(addr));
@@ -38,7 +38,8 @@ pub(super) fn plan(plan: &mut Plan<'_>, shape: ScanShape, label: &mut Label) -> 
     vec![(plan.start, Box::new(scan))]
 }
 
-/// About a thousand ports of one server, the likely ones first, shuffled within reason.
+/// Returns probes for about a thousand ports of one server: the common ports first, each group
+/// shuffled.
 fn vertical(plan: &mut Plan<'_>) -> Vec<(IpAddr, u16)> {
     let target = plan.world.any(&mut plan.rng, Machine::is_server).addr;
     let mut rest: Vec<u16> = (1..=1_024u16).filter(|p| !COMMON.contains(p)).collect();
@@ -48,7 +49,7 @@ fn vertical(plan: &mut Plan<'_>) -> Vec<(IpAddr, u16)> {
     ports.into_iter().chain(rest).map(|port| (target, port)).collect()
 }
 
-/// One or two ports of every address of some subnets, in order as tools sweep.
+/// Returns probes for one port on every address of two subnets, in address order.
 fn horizontal(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     let first = one_of(&mut plan.rng, &SWEPT);
     let mut probes = Vec::new();
@@ -63,7 +64,7 @@ fn horizontal(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     probes
 }
 
-/// A few ports of the known machines, in random order, one probe now and then.
+/// Returns probes for a few ports of the known machines, in random order.
 fn slow(plan: &mut Plan<'_>, own: IpAddr) -> Vec<(IpAddr, u16)> {
     let mut probes: Vec<(IpAddr, u16)> = Vec::new();
     for machine in plan.world.machines.iter().filter(|m| m.addr != own).take(1_000) {
@@ -79,7 +80,7 @@ struct Scan {
     gap: f64,
     probes: Vec<(IpAddr, u16)>,
     at: usize,
-    /// A firewall drops what it does not know.
+    /// Whether a firewall drops probes to closed ports.
     filtered: bool,
 }
 

@@ -1,5 +1,5 @@
-//! People who work on servers: administrators from the admin box (SSH and remote desktop, sudo),
-//! and developers from their desks. Here are the typing errors and expired passwords, too.
+//! Server access by administrators (SSH, RDP and sudo from the admin host) and by developers,
+//! including mistyped and expired passwords.
 
 use crate::Behaviour;
 use crate::client::Client;
@@ -11,7 +11,7 @@ use crate::world::{Machine, Role};
 use threat::Timestamp;
 use threat::event::ConnState;
 
-/// One administrator at the admin box.
+/// An administrator working from the admin host.
 pub(super) struct Administrator {
     client: Client,
     person: usize,
@@ -53,7 +53,7 @@ impl Behaviour for Administrator {
     }
 }
 
-/// One developer at their desk: the build server, sometimes an application server.
+/// A developer working on the build server, and sometimes on an application server.
 pub(super) struct Developer {
     client: Client,
     person: usize,
@@ -92,7 +92,8 @@ impl Behaviour for Developer {
     }
 }
 
-/// A person's terminal session: mostly by key, by password with the usual mistakes otherwise.
+/// Builds a user's interactive login: usually by key, otherwise by password with occasional
+/// mistakes.
 fn login(net: &Net, client: &mut Client, person: usize, minutes: f64) -> Login {
     let person = &net.world.people[person];
     let shape = Login::terminal(&mut client.rng, minutes);
@@ -103,7 +104,7 @@ fn login(net: &Net, client: &mut Client, person: usize, minutes: f64) -> Login {
         login.wrong =
             if client.rng.chance(0.22) { between(&mut client.rng, 1, 3) as u32 } else { 0 };
         login.expired = client.rng.chance(0.02);
-        // One in a hundred gives up and asks a colleague.
+        // About one in fifty password logins gives up.
         login.succeeds = login.wrong < 3 || !client.rng.chance(0.3);
     }
     login

@@ -1,5 +1,5 @@
-//! A person in front of a browser: sessions of pages with log-normal pauses, sites by popularity
-//! and taste, what the pages pull in, videos and downloads with heavy tails.
+//! Web browsing: sessions of page views with log-normal think times, sites chosen by popularity and
+//! personal taste, embedded resources, and heavy-tailed videos and downloads.
 
 use crate::Behaviour;
 use crate::client::{Client, Request, Through, Tls};
@@ -12,18 +12,18 @@ use std::net::IpAddr;
 use threat::Timestamp;
 use threat::event::ConnState;
 
-/// Seconds between sessions of one person at scale 1, on average.
+/// Mean seconds between one user's sessions at scale 1.
 const SESSION_GAP: f64 = 420.0;
-/// Pages of a session, on average.
+/// Mean pages per session.
 const PAGES: f64 = 6.0;
-/// Seconds that an idle connection stays usable.
+/// Seconds for which an idle connection stays reusable.
 const KEEP_ALIVE: f64 = 65.0;
 
-/// One person's browser.
+/// One user's browser.
 pub(super) struct Browser {
-    /// Who reaches the sites: the person's machine, or the proxy for it.
+    /// The client that contacts the sites: the user's machine or the proxy.
     client: Client,
-    /// The person's machine, where a proxy reaches the sites.
+    /// The user's machine, if `client` is the proxy.
     behind: Option<Client>,
     person: usize,
     scale: f64,
@@ -37,12 +37,12 @@ impl Browser {
         Self { client, behind: None, person, scale, pages: 0, site: 0 }
     }
 
-    /// On that machine, behind the proxy that it was made with.
+    /// Treats this browser's client as a proxy, and `desk` as the user's machine.
     pub(super) fn behind(self, desk: Client) -> Self {
         Self { behind: Some(desk), ..self }
     }
 
-    /// A site by common popularity, or by the person's own taste.
+    /// Picks a site by global popularity or by the user's own taste.
     fn pick_site(&mut self, net: &Net) -> usize {
         let rank = net.world.popularity.draw(&mut self.client.rng);
         if self.client.rng.chance(0.6) {
@@ -66,7 +66,7 @@ impl Browser {
         }
     }
 
-    /// Requests without encryption.
+    /// Makes plain HTTP requests.
     fn plain(&mut self, net: &mut Net, at: Timestamp, site: usize, to: (IpAddr, u16), bytes: u64) {
         let agent = self.client.agent();
         let rng = &mut self.client.rng;
@@ -84,7 +84,7 @@ impl Browser {
         self.client.http(net, at, to, request);
     }
 
-    /// Fetches from a site; when its address was known.
+    /// Fetches from a site. Returns the time at which its address was resolved.
     fn fetch(&mut self, net: &mut Net, at: Timestamp, site: usize) -> Timestamp {
         if self.client.reuses(at, site, KEEP_ALIVE) {
             return at;
@@ -94,14 +94,14 @@ impl Browser {
         let begin = known.plus_secs(rng.range(0.001, 0.006));
         let s = &net.world.sites[site];
         let turns = geometric(rng, 4.0) as u64;
-        // Most answers are small, a few are videos and downloads.
+        // Most responses are small. A few are videos or downloads.
         let down = (turns as f64 * lognormal(rng, s.bytes, 0.8)) as u64
             + if rng.chance(0.03) { pareto(rng, 4e5, 1.15, 2e9) as u64 } else { 0 };
         let up = turns * between(rng, 90, 700)
             + if rng.chance(0.012) { pareto(rng, 5e4, 1.2, 3e7) as u64 } else { 0 };
         let addr = s.addrs[rng.below(s.addrs.len())];
         if rng.chance(0.008) {
-            // One of its servers is down, and the browser tries again.
+            // One of the site's servers is down.
             let port = if s.https { 443 } else { 80 };
             self.client.attempt(net, begin, (addr, port), ConnState::S0);
             return known;

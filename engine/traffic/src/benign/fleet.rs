@@ -1,5 +1,5 @@
-//! What one machine does with all others: monitoring that touches each every minute, updates,
-//! backups; and what software that all machines have does by itself.
+//! Fleet-wide activity: ping monitoring, updates, backups and the agent installed on every
+//! workstation.
 
 use crate::Behaviour;
 use crate::calendar::{at, day, hour_of_day, weekend};
@@ -14,13 +14,13 @@ use threat::entropy::Rng;
 use threat::event::ConnState;
 use threat::{Text, Timestamp};
 
-/// Seconds between calls of the software that all machines have.
+/// Seconds between the agent's check-ins.
 const CALL: f64 = 300.0;
 
-/// Sends an echo to every machine in turn, all of them once a round.
+/// Pings every machine in turn, once per round.
 pub(super) struct Pulse {
     client: Client,
-    /// Seconds of a round.
+    /// Seconds per round.
     round: f64,
     turn: usize,
 }
@@ -31,7 +31,7 @@ impl Pulse {
     }
 }
 
-/// At night two desks of three are switched off.
+/// Returns whether a workstation is on. Two in three are off at night.
 fn is_on(desk: IpAddr, now: Timestamp) -> bool {
     let night = !(7.0..19.0).contains(&hour_of_day(now));
     !night || threat::Host::Ip(desk).hash64().is_multiple_of(3)
@@ -52,14 +52,14 @@ impl Behaviour for Pulse {
     }
 }
 
-/// A program that every desk has, which calls its maker at a steady beat: a beacon to look at. Now
-/// and then it asks in the house for updates.
+/// A workstation agent that checks in with its vendor at a fixed interval, which is a benign
+/// beacon. It occasionally asks the internal update server for updates.
 pub(super) struct Agent {
     client: Client,
 }
 
 impl Agent {
-    /// The maker's site: one for all machines.
+    /// Index of the vendor's site, the same for all machines.
     const MAKER: usize = 17;
 
     pub(super) fn new(client: Client) -> Self {
@@ -88,26 +88,26 @@ impl Behaviour for Agent {
     }
 }
 
-/// Something that one server does with all machines of some roles, one after the other, at its
-/// hour of each day.
+/// A daily job in which one server visits all machines of certain roles in turn.
 pub(super) struct Round {
     client: Client,
     kind: RoundKind,
-    /// Still to be reached in this round.
+    /// Machines not yet visited in this round.
     left: Vec<Machine>,
 }
 
-/// What is done in a round.
+/// The kind of daily job.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum RoundKind {
-    /// Desks and servers are brought up to date over lunch.
+    /// Workstations and servers are updated over lunch.
     Update,
-    /// Desks and file servers are copied at night; then a copy leaves the house.
+    /// Workstations, file servers and domain controllers are backed up at night, followed by an
+    /// off-site copy.
     Backup,
 }
 
 impl RoundKind {
-    /// Hours after midnight, and hours that a round takes.
+    /// Returns the start hour and the duration in hours.
     const fn hours(self) -> (f64, f64) {
         match self {
             Self::Update => (12.4, 0.7),
@@ -137,7 +137,7 @@ impl Round {
         } else {
             c.tcp(net, now, (machine.addr, 5_985), Some("http"), ConnState::SF, shape);
         }
-        // The machine fetches the packages itself.
+        // The machine then downloads the packages itself.
         let own = Rng::new(c.rng.next_u64());
         let mut fetching = Client::new(own, machine.addr, machine.linux);
         let packages = pareto(&mut c.rng, 8e6, 1.2, 1e9) as u64;
@@ -153,7 +153,7 @@ impl Round {
         c.tcp(net, now, (machine.addr, 445), Some("gssapi,smb,krb"), ConnState::SF, shape);
     }
 
-    /// A copy to a store outside, the same each night.
+    /// Uploads a backup to the same external site every night.
     fn leave_the_house(&mut self, net: &mut Net, now: Timestamp) {
         const STORE: usize = 21;
         let begin = self.client.resolve(net, now, STORE);
@@ -191,8 +191,8 @@ impl Behaviour for Round {
     }
 }
 
-/// Asks one service again and again whether it is well: a balancer its servers, a watcher outside
-/// the website, monitoring a service that is rented outside.
+/// A periodic health check: from a load balancer to its backend, from an external monitor to the
+/// website, or from the monitoring server to a SaaS service.
 pub(super) struct Health {
     client: Client,
     to: (IpAddr, u16),

@@ -1,5 +1,5 @@
-//! What machines do by themselves: time, leases, announcing themselves, certificate checks,
-//! telemetry, updates, antivirus look-ups that look like a tunnel and are none.
+//! Background traffic of machines: NTP, DHCP, service discovery, certificate checks, telemetry,
+//! updates, and antivirus lookups that resemble DNS tunnelling.
 
 use crate::Behaviour;
 use crate::client::{Client, Request, Tls};
@@ -19,7 +19,7 @@ const SSDP: (IpAddr, u16) = (IpAddr::V4(Ipv4Addr::new(239, 255, 255, 250)), 1900
 const BROADCAST: IpAddr = IpAddr::V4(Ipv4Addr::new(10, 20, 255, 255));
 const ROUTERS: IpAddr = IpAddr::V6(Ipv6Addr::new(0xff02, 0, 0, 0, 0, 0, 0, 2));
 
-/// NTP at a steady poll interval: the most regular benign traffic there is.
+/// NTP at a fixed poll interval, the most regular benign traffic.
 pub(super) struct TimeSync {
     client: Client,
     poll: f64,
@@ -38,7 +38,7 @@ impl Behaviour for TimeSync {
         let c = &mut self.client;
         let to = if server == c.addr { net.world.sites[0].addrs[0] } else { server };
         let rtt = c.rtt(to);
-        // The reference implementation asks from port 123 itself.
+        // The reference implementation uses source port 123.
         let from = c.linux.then_some(123);
         c.udp(net, now, (from, (to, 123)), Some("ntp"), ((1, 48), (1, 48)), rtt);
         let jitter = self.client.rng.range(-2.0, 2.0);
@@ -46,12 +46,12 @@ impl Behaviour for TimeSync {
     }
 }
 
-/// Everything irregular that a machine does unasked.
+/// A machine's irregular background traffic.
 pub(super) struct Chatter {
     client: Client,
     role: Role,
     gap: f64,
-    /// The vendor whose telemetry and updates this machine talks to.
+    /// Index of the vendor site for this machine's telemetry and updates.
     vendor: usize,
 }
 
@@ -103,7 +103,7 @@ impl Chatter {
         self.client.udp(net, at, ports, Some("dhcp"), ((1, 308), (1, 300)), took);
     }
 
-    /// Certificate status over plain HTTP.
+    /// Makes an OCSP request over plain HTTP.
     fn certificate(&mut self, net: &mut Net, at: Timestamp) {
         let site = self.client.rng.below(12);
         let begin = self.client.resolve(net, at, site);
@@ -145,7 +145,7 @@ impl Chatter {
         self.client.http(net, begin, (addr, 80), request);
     }
 
-    /// The antivirus asks about a file by its hash, in DNS.
+    /// Looks up a file hash with the antivirus vendor over DNS.
     fn reputation(&mut self, net: &mut Net, at: Timestamp) {
         let server = net.world.resolver();
         let c = &mut self.client;
@@ -155,7 +155,8 @@ impl Chatter {
         c.dns(net, at, server, (name, QType::Txt), answer, rtt);
     }
 
-    /// What does not work: machines that are off, services that moved, captures that began late.
+    /// Emits a failed or partial connection: a machine that is off, a service that moved, or a
+    /// capture that started late.
     fn miss(&mut self, net: &mut Net, at: Timestamp) {
         let c = &mut self.client;
         let to = net.world.any(&mut c.rng, |_| true).addr;
@@ -165,7 +166,7 @@ impl Chatter {
         c.attempt(net, at, (to, port), state);
     }
 
-    /// A device that keeps a line to its maker's cloud open.
+    /// Emits a device's long-lived connection to its vendor's cloud.
     fn cloud(&mut self, net: &mut Net, at: Timestamp) {
         let begin = self.client.resolve(net, at, self.vendor);
         let site = &net.world.sites[self.vendor];

@@ -1,5 +1,6 @@
-//! Who acts benignly: people at desks, machines among themselves, administrators, jobs.
-//! Rates of people are scaled so that the whole meets the scenario's; machines keep their own.
+//! Benign activity of users, machines, administrators and scheduled jobs.
+//!
+//! User activity is scaled so that the total meets the scenario's rate. Machine activity is not.
 
 mod admin;
 mod browse;
@@ -15,32 +16,33 @@ use super::world::{Role, World, outside};
 use threat::Timestamp;
 use threat::entropy::Rng;
 
-/// Flows per second of one person at work, browsing and office together, at scale 1. Measured over
-/// working hours of many seeds; a test holds the scaled whole to the asked rate.
+/// Flows per second of one working user at scale 1, including browsing and office traffic. It was
+/// measured over the working hours of many seeds, and a test checks the resulting total rate.
 const PERSON_FLOWS: f64 = 0.072;
-/// Flows per second of a guest, who only browses.
+/// Flows per second of a guest, which only browses.
 const GUEST_FLOWS: f64 = 0.044;
-/// Flows per second of one machine by itself, without monitoring.
+/// Background flows per second of one machine, excluding monitoring.
 const MACHINE_FLOWS: f64 = 0.018;
-/// Flows per second of what there is once: watching servers and services.
+/// Flows per second of the organization-wide monitoring and services.
 const SERVICE_FLOWS: f64 = 0.8;
-/// How far people may be scaled: below they would fall silent, above they are no people any more.
+/// Range of the user activity scale. Users would fall silent below it, and stop resembling humans
+/// above it.
 const SCALE: (f64, f64) = (0.02, 2_000.0);
-/// Seconds in which monitoring touches every machine, where that is not too much of all traffic.
+/// Period of the monitoring ping sweep in seconds, unless that exceeds its share of the traffic.
 const PULSE: f64 = 60.0;
-/// The greatest part of all traffic that it may be.
+/// Maximum share of all traffic for the ping sweep.
 const PULSE_SHARE: f64 = 0.3;
 
 type Planned = (Timestamp, Box<dyn Behaviour + Send>);
 
-/// Everybody's first waking, from the seed.
+/// Collects the behaviours and their seed-derived first wake times.
 struct Plan<'a> {
     scenario: &'a Scenario,
     world: &'a World,
     planned: Vec<Planned>,
 }
 
-/// All benign behaviours with their first waking.
+/// Returns all benign behaviours with their first wake times.
 pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
     let mut plan = Plan { scenario, world, planned: Vec::new() };
     let hosts = scenario.hosts as f64;
@@ -50,7 +52,7 @@ pub(super) fn all(scenario: &Scenario, world: &World) -> Vec<Planned> {
     let machines = least + hosts / pulse;
     let people = PERSON_FLOWS * scenario.users as f64 + GUEST_FLOWS * guests as f64;
     let wanted = (scenario.rate - machines) / people;
-    // Browsers of people who do little find less in their caches, and make more flows for it.
+    // Less active users have colder browser caches, and so make relatively more flows.
     let scale = (wanted - 0.3 * wanted.min(1.0)).clamp(SCALE.0, SCALE.1);
     plan.people(scale);
     plan.guests(guests, scale);
@@ -75,7 +77,7 @@ impl Plan<'_> {
             let desk = &world.machines[person.desk];
             let client = |name: &str| Client::new(self.rng(i, name), desk.addr, desk.linux);
             let mut browser = browse::Browser::new(client("browse"), i, scale);
-            // One in four sits behind the proxy.
+            // One in four users browses through the proxy.
             if i % 4 == 3 {
                 let proxy = world.the(Role::Proxy);
                 let proxy = Client::new(self.rng(i, "browse"), proxy.addr, proxy.linux);
@@ -97,7 +99,7 @@ impl Plan<'_> {
         }
     }
 
-    /// People with machines of their own, whom the sensor sees as one address.
+    /// Adds guests, which the sensor sees behind one NAT address.
     fn guests(&mut self, guests: usize, scale: f64) {
         let (world, people) = (self.world, self.world.people.len());
         let gateway = world.the(Role::Gateway);
@@ -126,7 +128,7 @@ impl Plan<'_> {
         }
     }
 
-    /// What there is once.
+    /// Adds the organization-wide services.
     fn services(&mut self, pulse: f64) {
         use fleet::{Health, Pulse, Round, RoundKind};
         let (scenario, world) = (self.scenario, self.world);

@@ -1,5 +1,5 @@
-//! A person's office software: logging on in the morning, directory and file server, mail, the
-//! intranet, printing.
+//! A user's office traffic: the morning logon, directory and file servers, mail, intranet and
+//! printing.
 
 use crate::Behaviour;
 use crate::client::{Client, Request, Tls};
@@ -12,10 +12,10 @@ use crate::world::Role;
 use threat::event::ConnState;
 use threat::{Text, Timestamp};
 
-/// Seconds between actions of one person at scale 1, on average.
+/// Mean seconds between one user's actions at scale 1.
 const GAP: f64 = 75.0;
 
-/// One person's office software.
+/// One user's office applications.
 pub(super) struct Office {
     client: Client,
     person: usize,
@@ -27,7 +27,7 @@ impl Office {
         Self { client, person, scale }
     }
 
-    /// The morning's logon: where is the directory, a ticket, the policies, the home drive.
+    /// Emits a domain logon: DC discovery, Kerberos tickets, LDAP and group policies.
     fn log_on(&mut self, net: &mut Net, at: Timestamp) {
         let c = &mut self.client;
         let (dc, dc_name) = {
@@ -55,7 +55,7 @@ impl Office {
     fn files(&mut self, net: &mut Net, at: Timestamp) {
         let servers: Vec<_> = net.world.of_role(Role::Files).map(|m| m.addr).collect();
         let c = &mut self.client;
-        // Everybody has a usual file server and sometimes needs the other.
+        // Each user has a home file server, and sometimes uses the other one.
         let usual = self.person % servers.len();
         let at_server = if c.rng.chance(0.9) { usual } else { c.rng.below(servers.len()) };
         let read = pareto(&mut c.rng, 8_000.0, 1.05, 8e8) as u64;

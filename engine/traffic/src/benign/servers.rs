@@ -1,5 +1,5 @@
-//! Jobs of servers: monitoring at a steady beat, cron, nightly backups, mail between domains, and
-//! on request the organisation's own search for holes.
+//! Server jobs: periodic monitoring, cron, nightly backups, mail relay and an optional
+//! vulnerability scanner.
 
 use crate::Behaviour;
 use crate::calendar::{at, day, daylight, hour_of_day};
@@ -14,10 +14,10 @@ use crate::world::{Machine, Role, outside};
 use threat::event::{ConnState, Protocol};
 use threat::{Text, Timestamp};
 
-/// Seconds between rounds of the monitoring server.
+/// Seconds per monitoring round.
 const ROUND: f64 = 60.0;
 
-/// Polls one server after the other, each once a round: benign beacons.
+/// Polls each server once per round, which produces benign beacons.
 pub(super) struct Monitor {
     client: Client,
     turn: usize,
@@ -32,7 +32,7 @@ impl Monitor {
 impl Behaviour for Monitor {
     fn wake(&mut self, now: Timestamp, net: &mut Net) -> Option<Timestamp> {
         let own = self.client.addr;
-        // In a large organisation one server watches the first sixty; the others have their own.
+        // In a large organization, this server monitors only the first sixty.
         let watched: Vec<Machine> = net
             .world
             .machines
@@ -70,7 +70,7 @@ impl Behaviour for Monitor {
     }
 }
 
-/// Jobs of one server that leave lines in its authentication log.
+/// A server's cron jobs, which appear in its authentication log.
 pub(super) struct Cron {
     client: Client,
     machine: Machine,
@@ -91,18 +91,18 @@ impl Behaviour for Cron {
         net.auth(now, None, who, &root, opened);
         let done = now.plus_secs(self.client.rng.range(0.02, 2.0));
         net.auth(done, None, who, &root, AuthEvent::Ended { program: "cron" });
-        // Seventeen minutes past each hour, and every ten minutes.
+        // Run every ten minutes.
         let tens = (now.micros().div_euclid(600_000_000) + 1) * 600_000_000;
         let next = Timestamp::from_micros(tens).plus_secs(1.0 + self.client.rng.range(0.0, 0.3));
         Some(next)
     }
 }
 
-/// One server's nightly copy to the backup server: large, internal, by SSH.
+/// A server's nightly backup: a large internal transfer over SSH.
 pub(super) struct Backup {
     client: Client,
     machine: Machine,
-    /// Hours after midnight.
+    /// Start time, in hours after midnight.
     slot: f64,
 }
 
@@ -133,10 +133,10 @@ impl Behaviour for Backup {
     }
 }
 
-/// Mail between domains: both ways, with the look-ups that go with it.
+/// Inbound and outbound mail, with the associated DNS lookups.
 pub(super) struct MailRelay {
     client: Client,
-    /// How many times as much mail as an office of forty has.
+    /// Mail volume relative to an office of forty users.
     busy: f64,
 }
 
@@ -145,7 +145,7 @@ impl MailRelay {
         Self { client, busy }
     }
 
-    /// One in five senders has a domain that was made up.
+    /// Looks up a sender domain that does not exist, as happens for one in five senders.
     fn made_up(&mut self, net: &mut Net, now: Timestamp) {
         let rank = between(&mut self.client.rng, 900, 90_000) as usize;
         let domain = Text::from(names::domain(&mut self.client.rng, rank));
@@ -222,7 +222,7 @@ impl Behaviour for MailRelay {
     }
 }
 
-/// The organisation looks for its own holes: a benign scan, on request.
+/// The organization's own vulnerability scanner, an optional source of benign scans.
 pub(super) struct HoleScanner {
     client: Client,
     probe: usize,
@@ -235,7 +235,7 @@ impl HoleScanner {
 }
 
 impl HoleScanner {
-    /// Tries what an open port offers: known holes of websites, passwords that makers set.
+    /// Tests an open port for known web vulnerabilities or default passwords.
     fn try_out(&mut self, net: &mut Net, at: Timestamp, machine: &Machine, port: u16) {
         if port == 22 {
             let none = Shape::new(0, 0, 0.0);
@@ -264,7 +264,7 @@ impl Behaviour for HoleScanner {
         let machines = net.world.machines.len();
         let machine = net.world.machines[self.probe / PORTS.len() % machines].clone();
         if machine.addr == self.client.addr {
-            // It reaches itself where no sensor sees it.
+            // The sensor would not see the scanner probing itself.
             self.probe += PORTS.len();
             return Some(now);
         }

@@ -1,5 +1,5 @@
-//! What processes do on a Windows machine beside starting others: files, keys, names, connections,
-//! scripts, services, tasks.
+//! Windows story steps other than process creation: files, registry keys, DNS queries, connections,
+//! scripts, services and scheduled tasks.
 
 use super::stage::{Account, Process, Stage, hash};
 use super::windows::{acting, utc};
@@ -8,7 +8,7 @@ use crate::world::{is_local, outside};
 use std::net::IpAddr;
 use threat::entropy::Rng;
 
-/// A deed that is no start of a program.
+/// Emits the records of the step `verb`.
 pub(super) fn act(
     stage: &mut Stage<'_>,
     above: &Process,
@@ -53,7 +53,7 @@ pub(super) fn act(
     }
 }
 
-/// Where a name leads: inside to its machine, outside always to the same address.
+/// Resolves a name. An internal name maps to its machine, and an external one to a stable address.
 pub(super) fn address(stage: &Stage<'_>, name: &str) -> IpAddr {
     let short = name.split('.').next().unwrap_or(name);
     let machine = stage.net.world.machines.iter().find(|m| m.name == short);
@@ -105,7 +105,7 @@ fn connected(stage: &mut Stage<'_>, process: &Process, text: &str) {
     stage.sysmon(3, data);
 }
 
-/// One process opens another: `lsass 0x1010 | calls`.
+/// Emits a process access event. `text` has the form `lsass 0x1010 | call trace`.
 fn opened(stage: &mut Stage<'_>, process: &Process, text: &str) {
     let (what, calls) = text.split_once(" | ").unwrap_or((text, ""));
     let (name, access) = what.split_once(' ').unwrap_or((what, "0x1000"));
@@ -128,7 +128,8 @@ fn opened(stage: &mut Stage<'_>, process: &Process, text: &str) {
     stage.sysmon(10, data);
 }
 
-/// A block of PowerShell; `¶` ends a line of it, `path :: ` may stand before it.
+/// Emits a PowerShell script block. In `text`, a pilcrow separates lines, and an optional `path ::
+/// ` prefix gives the script's path.
 fn script(stage: &mut Stage<'_>, by: &Process, text: &str) {
     let (path, block) = text.split_once(" :: ").unwrap_or(("", text));
     let id = stage.fill("{{guid}}");
@@ -140,7 +141,7 @@ fn script(stage: &mut Stage<'_>, by: &Process, text: &str) {
         ("Path", path.to_owned()),
     ];
     stage.log("powershell", 4104, data);
-    // A third of the machines logs what modules do, too.
+    // A third of the machines also have module logging enabled.
     let is_command = |w: &&str| {
         let (verb, noun) = w.split_once('-').unwrap_or(("", ""));
         verb.starts_with(char::is_uppercase) && noun.starts_with(char::is_uppercase)
@@ -163,7 +164,7 @@ fn script(stage: &mut Stage<'_>, by: &Process, text: &str) {
     }
 }
 
-/// `name | path | start`: a service is installed.
+/// Emits a service installation. `text` has the form `name | path | start type`.
 fn service(stage: &mut Stage<'_>, above: &Process, who: Option<Account>, text: &str) {
     let mut parts = text.split(" | ");
     let mut part = |or: &str| parts.next().unwrap_or(or).to_owned();
@@ -194,7 +195,7 @@ fn service(stage: &mut Stage<'_>, above: &Process, who: Option<Account>, text: &
     }
 }
 
-/// `\name | command | arguments`: a task is registered.
+/// Emits a scheduled task registration. `text` has the form `\name | command | arguments`.
 fn task(stage: &mut Stage<'_>, above: &Process, who: Option<Account>, text: &str) {
     let mut parts = text.split(" | ");
     let mut part = || parts.next().unwrap_or_default().to_owned();
@@ -217,7 +218,7 @@ fn task(stage: &mut Stage<'_>, above: &Process, who: Option<Account>, text: &str
     stage.log("tasks", 106, vec![("TaskName", name), ("UserContext", by.full())]);
 }
 
-/// Any other record: `channel id name=value; name=value`.
+/// Emits an arbitrary event. `text` has the form `channel id name=value; name=value`.
 pub(super) fn told(
     stage: &mut Stage<'_>,
     above: &Process,

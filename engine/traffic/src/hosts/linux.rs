@@ -1,5 +1,5 @@
-//! Deeds on a Linux machine as its audit daemon tells them, with rules that watch started programs,
-//! files of accounts and of start-up, and connections of interpreters.
+//! Linux story steps as auditd records. The simulated audit rules watch program executions, account
+//! and startup files, and connections made by interpreters.
 
 use super::stage::{Account, Process, Stage, hash};
 use crate::names;
@@ -7,10 +7,10 @@ use crate::record::{AuditEvent, Body};
 use std::fmt::Write as _;
 use threat::entropy::mix64;
 
-/// An account or a session that is none: a daemon's.
+/// The unset login UID or session ID of a daemon.
 const UNSET: u32 = u32::MAX;
 
-/// Processes that run on every machine, with the account that they run under.
+/// Returns the command line and account of a long-running process.
 pub(super) fn standing(name: &str) -> (&str, &str) {
     match name {
         "cron" => ("/usr/sbin/cron -f -P", "root"),
@@ -28,7 +28,7 @@ pub(super) fn standing(name: &str) -> (&str, &str) {
     }
 }
 
-/// Accounts that come with packages.
+/// System accounts created by packages.
 const SERVICES: [(&str, u32); 9] = [
     ("root", 0),
     ("www-data", 33),
@@ -41,12 +41,12 @@ const SERVICES: [(&str, u32); 9] = [
     ("app", 998),
 ];
 
-/// The number of an account that comes with a package.
+/// Returns the UID of a system account.
 pub(super) fn number(name: &str) -> u32 {
     SERVICES.iter().find(|(n, _)| *n == name).map_or(900 + (hash(name) % 90) as u32, |s| s.1)
 }
 
-/// The name of an account's number, as the daemon adds it.
+/// Returns the name that auditd logs for a UID.
 fn name_of(stage: &Stage<'_>, uid: u32) -> String {
     let service = SERVICES.iter().find(|(_, n)| *n == uid).map(|(name, _)| *name);
     let person = || stage.net.world.people.iter().find(|p| p.uid == uid).map(|p| p.name.as_str());
@@ -54,7 +54,7 @@ fn name_of(stage: &Stage<'_>, uid: u32) -> String {
     service.or_else(person).unwrap_or(none).to_owned()
 }
 
-/// The file that a command line starts, with its path.
+/// Returns the path of the executable that a command line runs.
 pub(super) fn image(command: &str) -> String {
     const SBIN: [&str; 16] = [
         "useradd",
@@ -75,7 +75,7 @@ pub(super) fn image(command: &str) -> String {
         "service",
     ];
     if command == "runc init" {
-        // It runs from a copy of itself in memory, so that no container can change it.
+        // runc executes an in-memory copy of itself, so that no container can modify the binary.
         return "/memfd:runc_cloned:/proc/self/exe (deleted)".to_owned();
     }
     let first = command.split(' ').next().unwrap_or(command).trim_start_matches('-');
@@ -91,7 +91,7 @@ pub(super) fn image(command: &str) -> String {
     format!("/usr/{folder}/{}", if first == "sh" { "dash" } else { first })
 }
 
-/// The arguments of a command line: blanks part them, quotes keep them together.
+/// Splits a command line at spaces, respecting quotes.
 fn arguments(command: &str) -> Vec<String> {
     let (mut all, mut one, mut quote) = (Vec::new(), String::new(), None);
     for c in command.chars() {
@@ -106,12 +106,12 @@ fn arguments(command: &str) -> Vec<String> {
     all
 }
 
-/// Text as the audit daemon writes it: quoted, or in hexadecimal digits when it has blanks, quotes
-/// or control characters.
+/// Encodes a value as auditd does: quoted, or in hex if it contains spaces, quotes, control
+/// characters or non-ASCII bytes.
 fn told(text: &str) -> String {
     if text.bytes().any(|b| b <= b' ' || b == b'"' || b > b'~') {
         text.bytes().fold(String::with_capacity(text.len() * 2), |mut hex, b| {
-            // Writing to a text cannot fail.
+            // Writing to a `String` cannot fail.
             let _ = write!(hex, "{b:02X}");
             hex
         })
@@ -123,19 +123,19 @@ fn told(text: &str) -> String {
 const CALLS: [(&str, &str); 2] = [("syscall=42 ", "connect"), ("syscall=257 ", "openat")];
 
 impl Account {
-    /// Who logged on to get here, and in which session.
+    /// Returns the login UID and session ID.
     fn login(&self) -> (u32, u32) {
         if self.logon == 0 { (UNSET, UNSET) } else { (self.login, self.logon as u32) }
     }
 }
 
-/// The kernel's short name of a process.
+/// Returns a process's `comm`.
 fn short(by: &Process) -> String {
     let first = by.command.split(' ').next().unwrap_or_default().trim_end_matches(':');
     first.rsplit('/').next().unwrap_or(first).chars().take(15).collect()
 }
 
-/// Names for the numbers in a record's text, which the daemon adds behind a separator.
+/// Returns the resolved names that auditd's enriched format appends for the IDs in `text`.
 fn enriched(stage: &Stage<'_>, text: &str) -> String {
     let number = |field: &str| {
         let value = text.split(' ').find_map(|part| part.strip_prefix(field))?;
@@ -146,7 +146,7 @@ fn enriched(stage: &Stage<'_>, text: &str) -> String {
         if let Some(uid) = number(field) {
             let name = name_of(stage, uid);
             let field = field.to_ascii_uppercase();
-            // Writing to a text cannot fail.
+            // Writing to a `String` cannot fail.
             let _ = write!(names, "{}{field}\"{name}\"", if names.is_empty() { "" } else { " " });
         }
     }
@@ -172,7 +172,7 @@ fn write(stage: &mut Stage<'_>, mut lines: Vec<(&'static str, String)>) {
     stage.emit(stage.at, Body::Audit(Box::new(event)));
 }
 
-/// The record of a system call.
+/// Formats a `SYSCALL` record.
 fn call(
     stage: &mut Stage<'_>,
     by: &Process,
@@ -181,7 +181,7 @@ fn call(
 ) -> String {
     let who = &by.account;
     let ((auid, ses), uid) = (who.login(), who.number);
-    // Only people work at terminals.
+    // Only human users have a terminal.
     let tty = if ses == UNSET || auid < 1_000 { "(none)" } else { "pts0" };
     let a: Vec<String> = (0..4).map(|_| names::hex(stage.rng, 12)).collect();
     format!(
@@ -211,7 +211,7 @@ fn path(item: u32, name: &str, kind: &str, mode: &str) -> (&'static str, String)
     ("PATH", text)
 }
 
-/// Where somebody works.
+/// Returns an account's working directory.
 fn home(who: &Account) -> String {
     match who.number {
         0 if who.logon == 0 => "/".to_owned(),
@@ -222,7 +222,7 @@ fn home(who: &Account) -> String {
     }
 }
 
-/// Starts a program.
+/// Emits a program execution and returns the new process.
 pub(super) fn start(
     stage: &mut Stage<'_>,
     above: &Process,
@@ -235,7 +235,7 @@ pub(super) fn start(
     let call = call(stage, &process, (59, 0, 3), "exec");
     let mut told_arguments = format!("argc={}", arguments.len());
     for (i, argument) in arguments.iter().enumerate() {
-        // Writing to a text cannot fail.
+        // Writing to a `String` cannot fail.
         let _ = write!(told_arguments, " a{i}={}", told(argument));
     }
     let called = match arguments.first() {
@@ -256,7 +256,7 @@ pub(super) fn start(
     process
 }
 
-/// A deed that is no start of a program.
+/// Emits the records of a step other than a program execution.
 pub(super) fn act(
     stage: &mut Stage<'_>,
     above: &Process,
@@ -316,7 +316,7 @@ pub(super) fn act(
     }
 }
 
-/// Records that stories write out themselves.
+/// Record types that a story can emit verbatim.
 const KINDS: [&str; 9] = [
     "ADD_USER",
     "ADD_GROUP",
@@ -329,7 +329,7 @@ const KINDS: [&str; 9] = [
     "NETFILTER_CFG",
 ];
 
-/// A watched file is written: `path key`.
+/// Emits a write to a watched file. `text` has the form `path key`.
 fn file(stage: &mut Stage<'_>, by: &Process, text: &str) {
     let (name, key) = text.rsplit_once(' ').unwrap_or((text, ""));
     let call = call(stage, by, (257, 3, 2), key);
@@ -345,7 +345,7 @@ fn file(stage: &mut Stage<'_>, by: &Process, text: &str) {
     write(stage, lines);
 }
 
-/// An outgoing connection: `address:port`.
+/// Emits an outgoing connection. `text` has the form `address:port`.
 fn connection(stage: &mut Stage<'_>, by: &Process, text: &str) {
     let (name, port) = text.rsplit_once(':').unwrap_or((text, "443"));
     let port: u16 = port.parse().unwrap_or(443);
@@ -361,7 +361,7 @@ fn connection(stage: &mut Stage<'_>, by: &Process, text: &str) {
     write(stage, lines);
 }
 
-/// A record of PAM.
+/// Formats a PAM record.
 fn pam(
     stage: &Stage<'_>,
     by: &Process,
@@ -408,7 +408,7 @@ fn session(
     }
 }
 
-/// Somebody comes in by SSH, with a key unless told otherwise.
+/// Emits an SSH login, by key unless `text` is `password`.
 fn logon(stage: &mut Stage<'_>, who: Option<Account>, text: &str) {
     let mut who = who.unwrap_or_else(|| stage.account("user", None));
     who.logon = 1 + mix64(stage.key() ^ stage.at.micros() as u64) % 9_000;

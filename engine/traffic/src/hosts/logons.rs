@@ -1,4 +1,4 @@
-//! Logons on Windows machines, and what the directory servers write about them.
+//! Windows logons, and the corresponding events on the domain controllers.
 
 use super::stage::{Account, Level, Process, Stage, full_name};
 use super::windows::{Data, workstation};
@@ -7,7 +7,7 @@ use crate::draw::between;
 use crate::record::{Body, WindowsEvent};
 use crate::world::Role;
 
-/// Deeds that are about accounts.
+/// Emits the records of an account-related step.
 pub(super) fn act(
     stage: &mut Stage<'_>,
     above: &Process,
@@ -20,7 +20,8 @@ pub(super) fn act(
         "logon" => {
             let mut who = who.unwrap_or_else(|| stage.account("guest", None));
             if kind != "2" && kind != "5" {
-                // Each logon has its own number; that of the desk is the day's.
+                // Each logon gets a new ID, except that interactive and service logons keep the
+                // account's own.
                 who.logon = between(stage.rng, 0x10_0000, 0xffff_ffff);
             }
             logon(stage, &who, kind, more);
@@ -52,7 +53,7 @@ fn target(stage: &Stage<'_>, who: &Account) -> Data {
     ]
 }
 
-/// How a logon came: package, process and program of the local side.
+/// Returns the authentication package, logon process and process name for a logon type.
 fn ways(kind: &str, package: &str) -> (&'static str, &'static str, &'static str) {
     match (kind, package) {
         ("3", "NTLM") => ("NTLM", "NtLmSsp ", "-"),
@@ -121,7 +122,7 @@ fn logon(stage: &mut Stage<'_>, who: &Account, kind: &str, package: &str) {
     }
 }
 
-/// A wrong password, an account that is locked, and their like, by Windows' own numbers.
+/// Emits a failed logon (4625). `status` is the NTSTATUS sub-status, by default a wrong password.
 fn refused(stage: &mut Stage<'_>, who: &Account, kind: &str, status: &str) {
     let (package, process, program) = ways(kind, "NTLM");
     let from = stage.from.clone();
@@ -151,7 +152,7 @@ fn refused(stage: &mut Stage<'_>, who: &Account, kind: &str, status: &str) {
     if kind == "3" { checked(stage, who, status) } else { no_ticket(stage, who) }
 }
 
-/// What the directory server writes when it checks a password by NTLM.
+/// Emits a domain controller's NTLM credential validation (4776).
 fn checked(stage: &mut Stage<'_>, who: &Account, status: &str) {
     let name = workstation(stage.from.as_ref().unwrap_or(&stage.host));
     let data = vec![
@@ -163,7 +164,7 @@ fn checked(stage: &mut Stage<'_>, who: &Account, status: &str) {
     at_directory(stage, 4776, data);
 }
 
-/// What the directory server writes when a password is wrong for a ticket.
+/// Emits a domain controller's Kerberos pre-authentication failure (4771).
 fn no_ticket(stage: &mut Stage<'_>, who: &Account) {
     let from = stage.from.as_ref().unwrap_or(&stage.host).addr;
     let port = between(stage.rng, 49_700, 65_500).to_string();
@@ -180,7 +181,7 @@ fn no_ticket(stage: &mut Stage<'_>, who: &Account) {
     at_directory(stage, 4771, data);
 }
 
-/// What the directory server writes when it gives a ticket for a service.
+/// Emits a domain controller's TGT (4768) or service ticket (4769) request.
 fn ticket(stage: &mut Stage<'_>, who: &Account, service: &str, cipher: &str) {
     let asked = stage.from.as_ref().unwrap_or(&stage.host).addr;
     let (first, realm) = (service == "krbtgt", crate::names::CORP.to_ascii_uppercase());

@@ -1,7 +1,8 @@
-//! What hosts write about themselves: event logs of Windows, audit logs of Linux.
+//! Host logs: Windows event logs and Linux audit logs.
 //!
-//! [`story`] has what happens, as text; [`stage`] plays it on a machine of the world; `windows`
-//! and `linux` know how their logs tell it. Here is when each story comes.
+//! Host activity is scripted in text files as *stories*, which [`story`] parses and [`runner`]
+//! executes on a machine. `windows` and `linux` turn each step into log records. This module
+//! schedules the stories.
 
 mod deeds;
 mod linux;
@@ -27,12 +28,12 @@ use story::{Story, When};
 use threat::Timestamp;
 use threat::entropy::{Rng, mix64};
 
-/// Hours in which somebody is there for machines that are nobody's own.
+/// Office hours, used for machines that have no assigned user.
 const OFFICE: std::ops::Range<f64> = 8.5..17.5;
 
 type Planned = Vec<(Timestamp, Box<dyn Behaviour + Send>)>;
 
-/// One story on one machine, time and again.
+/// Runs one story repeatedly on one machine.
 struct Teller {
     story: &'static Story,
     seed: u64,
@@ -41,12 +42,12 @@ struct Teller {
     person: Option<usize>,
 }
 
-/// The share that a name draws: the same in each run of a seed.
+/// Returns a number in `[0, 1)` that depends only on the seed, `name` and `salt`.
 fn share(seed: u64, name: &str, of: u64) -> f64 {
     Rng::new(mix64(seed ^ hash(name)) ^ mix64(of)).unit()
 }
 
-/// Whether a story is about this machine and this person.
+/// Returns whether all of a story's selectors match this machine and user.
 fn fits(about: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
     let writes = !matches!(machine.role, Role::Printer | Role::Camera);
     writes
@@ -71,7 +72,7 @@ fn fits(about: &[&str], machine: &Machine, person: Option<&Person>) -> bool {
         })
 }
 
-/// All ordinary stories with their first times.
+/// Returns all benign stories with their first run times.
 pub(super) fn ordinary(scenario: &Scenario, world: &World) -> Planned {
     let seed = scenario.seed;
     let mut owners = BTreeMap::new();
@@ -125,7 +126,7 @@ impl Teller {
                 if !weekend(day(then)) && OFFICE.contains(&hour_of_day(then)) {
                     return then;
                 }
-                // The first of that many on the next working day.
+                // Sample the earliest of that many runs on the next working day.
                 let first = 1.0 - (1.0 - self.rng.unit()).powf(1.0 / times.max(1.0));
                 let hour = OFFICE.start + first * (OFFICE.end - OFFICE.start);
                 let days = (0..4).filter(|d| !weekend(day(then) + d));
@@ -151,17 +152,17 @@ impl Teller {
         }
     }
 
-    /// When the machine starts on that day.
+    /// Returns the time at which the machine boots on `day`, if it does.
     fn starts(&self, day: i64, world: &World) -> Option<Timestamp> {
         match self.person {
             Some(person) => Some(at(day, world.people[person].rhythm.hours(day)?.0)),
-            // Servers start anew after updates, at night.
+            // Servers occasionally reboot at night after updates.
             None => (share(self.seed ^ day as u64, "restart", self.host as u64) < 0.03)
                 .then(|| at(day, 3.0 + self.host as f64 % 7.0 / 10.0)),
         }
     }
 
-    /// When a wave that day reaches the machine.
+    /// Returns the time at which a fleet-wide wave on `day` reaches this machine, if there is one.
     fn wave(&self, day: i64, often: f64) -> Option<Timestamp> {
         let mut of_all = Rng::fork(self.seed ^ mix64(day as u64), self.story.name);
         let comes = !weekend(day) && of_all.chance(often);
@@ -170,7 +171,7 @@ impl Teller {
         comes.then(|| at(day, hour + own))
     }
 
-    /// Whether the machine is on. Two in three desks are switched off at night.
+    /// Returns whether the machine is on. Two in three workstations are off at night.
     fn is_on(&self, now: Timestamp, world: &World) -> bool {
         let machine = &world.machines[self.host];
         let Some(person) = self.person.filter(|_| machine.role == Role::Desk) else { return true };
@@ -209,7 +210,7 @@ impl Behaviour for Teller {
     }
 }
 
-/// A story that a campaign tells once.
+/// A story that a campaign runs once.
 pub(super) struct Told {
     pub story: &'static str,
     pub seed: u64,
@@ -218,7 +219,7 @@ pub(super) struct Told {
     pub person: Option<usize>,
     pub campaign: CampaignId,
     pub end: Timestamp,
-    /// The attacker's server.
+    /// The attacker's server name.
     pub evil: String,
 }
 

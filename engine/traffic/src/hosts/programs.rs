@@ -1,6 +1,6 @@
-//! What Windows knows about a program: where it lies, what its version resource says.
+//! Metadata of Windows programs: install paths and version resources.
 
-/// Programs outside of `System32`, as they are called without a path.
+/// Install directories of programs that are invoked without a path. The default is `System32`.
 const HOMES: [(&str, &str); 21] = [
     ("powershell.exe", r"C:\Windows\System32\WindowsPowerShell\v1.0\"),
     ("powershell_ise.exe", r"C:\Windows\System32\WindowsPowerShell\v1.0\"),
@@ -25,7 +25,7 @@ const HOMES: [(&str, &str); 21] = [
     ("psexec64.exe", r"C:\Tools\Sysinternals\"),
 ];
 
-/// The file that a command line starts, with its path.
+/// Returns the path of the executable that a command line runs.
 pub(super) fn image(command: &str) -> String {
     let quoted = command.strip_prefix('"').and_then(|rest| rest.split_once('"'));
     let program = match quoted {
@@ -43,7 +43,7 @@ pub(super) fn image(command: &str) -> String {
         return image(native);
     }
     if program.contains('\\') {
-        // Command lines write the folder in any case; the record has it as the disk has it.
+        // Command lines use any case, but records use the case on disk.
         let folder = program.get(..19).filter(|f| f.eq_ignore_ascii_case(r"C:\Windows\System32"));
         if folder.is_some() {
             program.replace_range(..19, r"C:\Windows\System32");
@@ -59,7 +59,8 @@ pub(super) fn image(command: &str) -> String {
     format!("{}{file}", home.map_or(r"C:\Windows\System32\", |h| h.1))
 }
 
-/// Up to the first blank after the program's ending: folders have blanks, too.
+/// Returns the program in an unquoted command line. Paths may contain spaces, so it ends at the
+/// file extension.
 fn unquoted(command: &str) -> &str {
     let first = command.split(' ').next().unwrap_or(command);
     if !first.contains('\\') {
@@ -72,7 +73,7 @@ fn unquoted(command: &str) -> &str {
 
 type Described = (&'static str, &'static str, &'static str);
 
-/// File, original name and description of what comes with Windows or is told by its name.
+/// File name, original file name and description of well-known programs.
 const KNOWN: [Described; 62] = [
     ("cmd.exe", "Cmd.Exe", "Windows Command Processor"),
     ("powershell.exe", "PowerShell.EXE", "Windows PowerShell"),
@@ -142,7 +143,7 @@ fn described(file: &str) -> Option<Described> {
     KNOWN.into_iter().find(|(name, ..)| name.eq_ignore_ascii_case(file))
 }
 
-/// Version, description, product, company and original name of an image.
+/// Returns an image's file version, description, product, company and original file name.
 pub(super) fn resource(image: &str) -> [String; 5] {
     let file = image.rsplit('\\').next().unwrap_or(image);
     let known = described(file);

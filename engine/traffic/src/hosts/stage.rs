@@ -1,5 +1,5 @@
-//! Plays a story on a machine: its lines in order, each with its own time, account and parent. What
-//! a line becomes in a log is the business of `windows` and `linux`.
+//! Executes a story on a machine, tracking the time, account and parent process of each line.
+//! `windows` and `linux` turn the lines into log records.
 
 use super::story::{Deed, Line};
 use super::{deeds, linux, windows};
@@ -12,21 +12,21 @@ use std::collections::BTreeMap;
 use threat::entropy::{Rng, mix64};
 use threat::{Text, Timestamp};
 
-/// Under whom something runs.
+/// The security context of a process.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Account {
     pub name: Text,
     pub domain: Text,
-    /// The account's number: a relative id on Windows.
+    /// The UID on Linux, or the RID on Windows.
     pub number: u32,
-    /// The logon that it runs under: a logon id on Windows, a session on Linux (0 for none).
+    /// The logon ID on Windows, or the session ID on Linux (0 for none).
     pub logon: u64,
-    /// The account that logged on to get here: another one after `sudo`.
+    /// The login UID, which differs from `number` after `sudo`.
     pub login: u32,
     pub level: Level,
 }
 
-/// Integrity on Windows; root or not on Linux.
+/// The integrity level on Windows. On Linux, it only distinguishes root.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Level {
     Low,
@@ -35,7 +35,7 @@ pub(super) enum Level {
     System,
 }
 
-/// A process that runs.
+/// A running process.
 #[derive(Clone, Debug)]
 pub(super) struct Process {
     pub pid: u32,
@@ -46,28 +46,28 @@ pub(super) struct Process {
     pub parent: u32,
 }
 
-/// Where a story is played.
+/// The execution state of a story.
 pub(super) struct Stage<'a> {
     pub net: &'a mut Net,
     pub rng: &'a mut Rng,
     pub seed: u64,
     pub host: Machine,
-    /// Who works there, by place.
+    /// Index of the machine's user, if any.
     pub person: Option<usize>,
     pub at: Timestamp,
-    /// Nothing is written from then on.
+    /// No records are emitted from this time on.
     pub end: Timestamp,
     pub campaign: Option<CampaignId>,
-    /// What a story has named.
+    /// The story's variables.
     pub names: BTreeMap<String, String>,
-    /// Who logged on last.
+    /// The account that logged on most recently.
     pub guest: Option<Account>,
-    /// The machine that reaches into this one.
+    /// The machine from which this one is being accessed.
     pub from: Option<Machine>,
 }
 
 impl Stage<'_> {
-    /// Plays lines under `parent`.
+    /// Executes `lines` as children of `parent`.
     pub fn play(&mut self, lines: &[Line], parent: Option<&Process>) {
         for line in lines {
             if !self.rng.chance(line.chance) {
@@ -121,7 +121,7 @@ impl Stage<'_> {
             "from" => self.from = self.machine(text),
             "on" => self.elsewhere(text, &line.inner),
             "visit" => {
-                // Another machine each time.
+                // Pick a new machine each time.
                 self.names.remove(text);
                 let name = self.fill(&["{{", text, "}}"].concat());
                 self.elsewhere(&name, &line.inner);
@@ -156,7 +156,7 @@ impl Stage<'_> {
         self.net.world.machines.iter().find(|m| m.name == name).cloned()
     }
 
-    /// Plays on another machine, which this one reaches into.
+    /// Executes `lines` on another machine, accessed from this one.
     fn elsewhere(&mut self, name: &str, lines: &[Line]) {
         let Some(there) = self.machine(name) else { return };
         let here = std::mem::replace(&mut self.host, there);
@@ -169,7 +169,8 @@ impl Stage<'_> {
         }
     }
 
-    /// A process that runs since the machine or its user started: the same for every story.
+    /// Returns a long-running process. It has the same identity in every story on the same machine
+    /// and day.
     pub fn standing(&mut self, name: &str, who: Option<Account>) -> Process {
         let linux = self.host.linux;
         let (command, word) = if linux { linux::standing(name) } else { windows::standing(name) };
@@ -186,12 +187,13 @@ impl Stage<'_> {
         }
     }
 
-    /// What tells this machine's day from others.
+    /// Returns a hash that identifies this machine and day.
     pub fn key(&self) -> u64 {
         mix64(self.seed ^ hash(&self.host.name) ^ day(self.at) as u64)
     }
 
-    /// When this machine started last: at night, or before its owner came.
+    /// Returns the last boot time: shortly before the user arrived, or otherwise just after
+    /// midnight.
     pub fn booted(&self) -> Timestamp {
         let day = day(self.at);
         let person = self.person.filter(|_| self.host.role == Role::Desk && self.from.is_none());
@@ -200,7 +202,7 @@ impl Stage<'_> {
         came.filter(|t| *t < self.at).unwrap_or_else(|| at(day, 0.01))
     }
 
-    /// A new process number.
+    /// Returns a random PID.
     pub fn pid(&mut self) -> u32 {
         if self.host.linux {
             between(self.rng, 2_400, 4_000_000) as u32
@@ -209,25 +211,25 @@ impl Stage<'_> {
         }
     }
 
-    /// Writes a record of this machine.
+    /// Emits a record, unless `at` is past the end time.
     pub fn emit(&mut self, at: Timestamp, body: Body) {
         if at < self.end {
             self.net.emit(at, self.campaign, body);
         }
     }
 
-    /// The name in the organisation's domain.
+    /// Returns this machine's FQDN.
     pub fn full_name(&self) -> Text {
         full_name(&self.host)
     }
 }
 
-/// A machine's name in the organisation's domain.
+/// Returns a machine's FQDN.
 pub(crate) fn full_name(machine: &Machine) -> Text {
     format!("{}.{}", machine.name, crate::names::CORP).into()
 }
 
-/// A number for a text, the same everywhere.
+/// Returns a platform-independent hash of `text`.
 pub(super) fn hash(text: &str) -> u64 {
     text.bytes().fold(0xcbf2_9ce4_8422_2325, |h, b| mix64(h ^ u64::from(b)))
 }

@@ -1,76 +1,76 @@
-//! What happens on hosts, told as text: who starts which program with which command line, what that
-//! program starts in turn, which files, keys and names it touches. The files in `stories` hold
-//! nothing else, so that one who knows hosts can read and extend them without reading code.
+//! The story format: a small language for host activity. A story lists the programs that run, their
+//! command lines and children, and the files, registry keys and names that they touch. Stories are
+//! plain text files in `stories`, so they can be read and extended without knowing the code.
 //!
 //! ```text
-//! [document] person work=6 share=0.9      a name, whose story it is, how often
-//! =explorer                               a process that runs already
-//!   "C:\Program Files\A\a.exe" {{doc}}    started by it: the command line, as logged
-//!     @file C:\Users\{{user}}\a.log       a deed of the process above
+//! [document] person work=6 share=0.9      name, selectors and frequency
+//! =explorer                               an already running process
+//!   "C:\Program Files\A\a.exe" {{doc}}    a child process: its command line, as logged
+//!     @file C:\Users\{{user}}\a.log       an action of the enclosing process
 //!     ?0.2 *1-3 a.exe --type=helper       in one of five runs, one to three times
 //! ```
 //!
-//! `!` before a command line gives the account or the integrity under which it runs.
+//! A `!` prefix before a command line sets the account or integrity level under which it runs.
 
 use std::sync::OnceLock;
 
-/// How often a story comes.
+/// The schedule of a story.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub(super) enum When {
-    /// That many times in the working day of each person.
+    /// This many times per working day of each user.
     Work(f64),
-    /// That many times in office hours, by somebody who works elsewhere.
+    /// This many times during office hours, for machines without their own user.
     Day(f64),
-    /// That many times a day, whenever the machine is on.
+    /// This many times per day, whenever the machine is on.
     Any(f64),
-    /// Every so many seconds.
+    /// At this interval, in seconds.
     Every(f64),
-    /// At that hour of the day.
+    /// Daily at this hour.
     Daily(f64),
-    /// When the machine starts.
+    /// At boot.
     Boot,
-    /// When somebody begins to work.
+    /// When the user starts work.
     Logon,
-    /// On all machines within an hour, on that share of working days.
+    /// On all machines within an hour, on this fraction of working days.
     Wave(f64),
-    /// Only when a campaign tells it.
+    /// Only as part of a campaign.
     Campaign,
 }
 
-/// One story.
+/// A scripted host activity.
 #[derive(Debug)]
 pub(super) struct Story {
     pub name: &'static str,
-    /// Machines and people that it is about: all words must fit.
+    /// Selectors for machines and users. All of them must match.
     pub about: Vec<&'static str>,
     pub when: When,
-    /// The share of machines or people that have it at all.
+    /// Fraction of matching machines or users that have this story.
     pub share: f64,
-    /// The share of organisations that have it at all.
+    /// Fraction of organizations that have this story.
     pub common: f64,
     pub lines: Vec<Line>,
 }
 
-/// What a line tells.
+/// The kind of a story line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Deed {
-    /// A program starts; the text is its command line.
+    /// Starts a program. The text is its command line.
     Start,
-    /// A process that runs already; the text is its name.
+    /// Selects an already running process. The text is its name.
     Standing,
-    /// Anything else, by its verb.
+    /// Any other action, identified by its verb.
     Act(&'static str),
 }
 
-/// One line with what is told below it.
+/// A story line and the lines nested under it.
 #[derive(Clone, Debug)]
 pub(super) struct Line {
     pub deed: Deed,
     pub text: &'static str,
-    /// How many times, from and to.
+    /// Minimum and maximum number of repetitions.
     pub times: (u64, u64),
     pub chance: f64,
-    /// The account or integrity of a started program.
+    /// The account or integrity level of a started program.
     pub level: Option<&'static str>,
     pub inner: Vec<Line>,
 }
@@ -84,14 +84,14 @@ const FILES: [&str; 6] = [
     include_str!("stories/attacks.stories"),
 ];
 
-/// All stories.
+/// Returns all built-in stories.
 pub(super) fn all() -> &'static [Story] {
     static ALL: OnceLock<Vec<Story>> = OnceLock::new();
-    // A line that cannot be read is left out; a test reads them all.
+    // Invalid lines are skipped. A test checks that there are none.
     ALL.get_or_init(|| FILES.iter().flat_map(|text| parse(text, &mut Vec::new())).collect())
 }
 
-/// Reads stories; lines that cannot be read go to `wrong`.
+/// Parses stories, and appends invalid lines to `errors`.
 fn parse(text: &'static str, wrong: &mut Vec<String>) -> Vec<Story> {
     let mut stories: Vec<Story> = Vec::new();
     let mut told: Vec<(usize, Line)> = Vec::new();
@@ -130,7 +130,7 @@ fn close(stories: &mut [Story], told: &mut Vec<(usize, Line)>) {
     }
 }
 
-/// Lines of that depth, each with the deeper ones that follow it.
+/// Builds the tree of the lines at `depth` and below.
 fn nest(
     lines: &mut std::iter::Peekable<std::vec::IntoIter<(usize, Line)>>,
     depth: usize,
@@ -182,7 +182,7 @@ fn read(mut text: &'static str) -> Option<Line> {
     let (mut times, mut chance, mut level) = ((1, 1), 1.0, None);
     loop {
         let blanks = text.match_indices(' ').map(|(at, _)| at);
-        // A gap in a mark may have blanks of its own.
+        // A placeholder in a prefix may contain spaces.
         let outside =
             |at: &usize| text[..*at].matches("{{").count() == text[..*at].matches("}}").count();
         let end = blanks.take(16).find(outside).unwrap_or(text.len());

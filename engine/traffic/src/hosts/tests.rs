@@ -3,7 +3,8 @@ use crate::{Body, Record, Scenario, Traffic};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Timestamp;
 
-/// A working day's first hours: machines start, people come, jobs of the night are over.
+/// Returns a scenario that covers the first hours of a working day, when machines boot and users
+/// arrive.
 fn morning(seed: u64, campaigns: &[&str]) -> Scenario {
     let start = Scenario::default().start.plus_secs(-2.0 * 3_600.0);
     Scenario {

@@ -1,5 +1,5 @@
-//! Programs on a Windows machine as its event logs tell them. Which of Sysmon and process auditing
-//! a machine has differs: most organisations are on their way from one to the other.
+//! Windows process events. Machines have Sysmon, process auditing or both, because most
+//! organizations are partway through a migration.
 
 use super::programs;
 pub(super) use super::programs::image;
@@ -14,7 +14,7 @@ use threat::entropy::{Rng, mix64};
 
 pub(super) type Data = Vec<(&'static str, String)>;
 
-/// Channels with their usual provider, by the word that stories have for them.
+/// The story keyword, channel name and default provider of each event log.
 const CHANNELS: [(&str, &str, &str); 9] = [
     ("security", "Security", "Microsoft-Windows-Security-Auditing"),
     ("sysmon", "Microsoft-Windows-Sysmon/Operational", "Microsoft-Windows-Sysmon"),
@@ -31,7 +31,7 @@ const CHANNELS: [(&str, &str, &str); 9] = [
     ("eventlog", "Security", "Microsoft-Windows-Eventlog"),
 ];
 
-/// Processes that run on every machine, with the account that they run under.
+/// Returns the command line and account of a long-running process.
 pub(super) fn standing(name: &str) -> (&str, &str) {
     match name {
         "explorer" => (r"C:\Windows\Explorer.EXE", "user"),
@@ -57,7 +57,7 @@ pub(super) fn standing(name: &str) -> (&str, &str) {
     }
 }
 
-/// Whether processes are told by Sysmon, and whether by the security log.
+/// Returns whether Sysmon and the Security log, respectively, record processes on this machine.
 fn told_by(stage: &Stage<'_>) -> (bool, bool) {
     let kind = mix64(stage.seed ^ hash(&stage.host.name)) % 6;
     (kind < 5, kind > 3 || stage.host.is_server())
@@ -87,7 +87,7 @@ impl Account {
     }
 }
 
-/// `2026-03-02 09:00:00.123`, as Sysmon writes times.
+/// Formats a time as Sysmon does: `2026-03-02 09:00:00.123`.
 pub(super) fn utc(t: Timestamp) -> String {
     let mut line = Vec::with_capacity(26);
     crate::writers::line::iso(&mut line, t);
@@ -95,12 +95,12 @@ pub(super) fn utc(t: Timestamp) -> String {
 }
 
 impl Stage<'_> {
-    /// The identifier of an account, as the security log has it.
+    /// Returns an account's SID.
     pub fn sid(&self, account: &Account) -> String {
         account.sid(self.seed)
     }
 
-    /// Sysmon's id of a process: machine, start and number.
+    /// Returns a process's Sysmon GUID, derived from the machine, start time and PID.
     pub fn guid(&self, process: &Process) -> String {
         let (secs, machine) = (process.since.secs() as u32, hash(&self.host.name) as u32);
         let token = mix64(u64::from(process.pid) ^ process.since.micros() as u64) as u32;
@@ -115,7 +115,7 @@ impl Stage<'_> {
         self.emit(self.at, Body::Windows(Box::new(event)));
     }
 
-    /// A record of Sysmon, if the machine has it.
+    /// Emits a Sysmon event if the machine runs Sysmon.
     pub fn sysmon(&mut self, id: u16, data: Data) {
         if told_by(self).0 {
             let first = [("RuleName", "-".to_owned()), ("UtcTime", utc(self.at))];
@@ -123,7 +123,7 @@ impl Stage<'_> {
         }
     }
 
-    /// Who did something, as the security log begins its records.
+    /// Returns the `Subject*` fields of a Security event.
     pub fn subject(&self, who: &Account) -> Data {
         let (name, domain) = if who.domain == DOMAIN || who.number != 18 {
             (who.name.to_string(), who.domain.to_string())
@@ -139,7 +139,7 @@ impl Stage<'_> {
     }
 }
 
-/// Starts a program.
+/// Emits a process creation and returns the new process.
 pub(super) fn start(
     stage: &mut Stage<'_>,
     above: &Process,
@@ -159,7 +159,7 @@ pub(super) fn start(
         stage.log("security", 4688, data);
     }
     if sysmon {
-        // Programs that people work with stay; tools end soon.
+        // Applications keep running, while system tools exit quickly.
         let tool = process.image.starts_with(r"C:\Windows\System32");
         let now = stage.at;
         let life = if tool { 1.5 } else { 900.0 };
@@ -213,7 +213,7 @@ fn audited(stage: &Stage<'_>, above: &Process, process: &Process) -> Data {
     let (who, by) = (&process.account, &above.account);
     let other = who.name != by.name;
     let mut data = stage.subject(by);
-    // Full, limited, or the only one that the account has.
+    // The token elevation type: full, limited or default.
     let token = match who.level {
         Level::High => "%%1937",
         Level::Medium if who.name.starts_with("adm-") => "%%1938",
@@ -236,7 +236,7 @@ fn audited(stage: &Stage<'_>, above: &Process, process: &Process) -> Data {
     data
 }
 
-/// The process that a record of Sysmon is about.
+/// Returns the fields that identify a process in a Sysmon event.
 pub(super) fn acting(stage: &Stage<'_>, process: &Process) -> Data {
     vec![
         ("ProcessGuid", stage.guid(process)),
@@ -245,7 +245,7 @@ pub(super) fn acting(stage: &Stage<'_>, process: &Process) -> Data {
     ]
 }
 
-/// Machines by their full names, for logons.
+/// Returns a machine's NetBIOS name, as used in logon events.
 pub(super) fn workstation(machine: &Machine) -> String {
     let full = full_name(machine);
     full.split('.').next().unwrap_or_default().to_ascii_uppercase()

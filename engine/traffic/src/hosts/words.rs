@@ -1,5 +1,6 @@
-//! Fills the gaps of a story's text: `{{a|b}}` is one of some words, `{{3-9}}` a number, other
-//! names are told below. What is no gap (`{{.Names}}` of a template) stays as it is.
+//! Expands the placeholders in story text. `{{a|b}}` picks an alternative, `{{3-9}}` picks a
+//! number, and the named placeholders are defined below. Unknown ones, such as `{{.Names}}` in a Go
+//! template, are left unchanged.
 
 use super::linux;
 use super::stage::{Account, Level, Stage, hash};
@@ -38,11 +39,11 @@ const TOPICS: [&str; 24] = [
 const KINDS: [&str; 10] =
     ["2025", "2026", "Q1", "Q4 final", "v2", "draft", "signed", "(1)", "north", "_new"];
 
-/// The short name of the organisation's domain.
+/// The NetBIOS name of the organization's domain.
 pub(super) const DOMAIN: &str = "CORP";
 
 impl Stage<'_> {
-    /// The text with its gaps filled.
+    /// Expands all placeholders in `text`.
     pub fn fill(&mut self, text: &str) -> String {
         let mut full = String::with_capacity(text.len() + 32);
         let mut rest = text;
@@ -88,7 +89,8 @@ impl Stage<'_> {
         self.place(name).or_else(|| self.thing(name))
     }
 
-    /// People and machines; machines other than this one are kept for the rest of the story.
+    /// Expands a user or machine placeholder. Other users and machines stay fixed for the rest of
+    /// the story.
     fn place(&mut self, name: &str) -> Option<String> {
         let chosen = match name {
             "host" => return Some(self.host.name.to_string()),
@@ -143,10 +145,10 @@ impl Stage<'_> {
                 let c = crate::calendar::Civil::of(self.at);
                 format!("{:04}-{:02}-{:02}", c.year, c.month, c.day)
             }
-            // Of this organisation: products, versions and names that all its machines share.
+            // An organization-wide choice, such as a product or version that all machines share.
             _ if name.starts_with("our ") => {
                 let words: Vec<&str> = name[4..].split('/').collect();
-                // Lists of one length agree: a product and its service.
+                // Lists of equal length pick the same index, so a product matches its service.
                 let pick = mix64(self.seed ^ words.len() as u64) as usize % words.len();
                 words[pick].to_owned()
             }
@@ -162,7 +164,7 @@ impl Stage<'_> {
         self.account("user", None)
     }
 
-    /// Somebody of those who run the place, under the account that they do it with.
+    /// Returns an administrator's privileged account.
     fn administrator(&self) -> Account {
         let people = &self.net.world.people;
         if self.person.is_some_and(|p| people[p].admin) {
@@ -176,7 +178,7 @@ impl Stage<'_> {
     fn of_person(&self, place: Option<usize>, full: bool) -> Account {
         let person = place.and_then(|p| self.net.world.people.get(p));
         let name = person.map_or("administrator", |p| p.name.as_str());
-        // Windows administrators have a second account for that work.
+        // Windows administrators have a separate privileged account.
         let name: Text = match (full && !self.host.linux, person) {
             (true, Some(_)) => format!("adm-{name}").into(),
             _ => name.into(),
@@ -187,7 +189,7 @@ impl Stage<'_> {
         Account { name, domain: DOMAIN.into(), number, logon, login: number, level }
     }
 
-    /// The account that a word of a story names; `above` is the one that it is started from.
+    /// Resolves an account keyword of a story. `parent` is the account of the parent process.
     pub fn account(&self, word: &str, above: Option<&Account>) -> Account {
         let fixed = |name: &str, number, logon| Account {
             name: name.into(),
@@ -209,7 +211,7 @@ impl Stage<'_> {
             "medium" => with(Level::Medium),
             "high" => with(Level::High),
             "user" => self.of_person(self.person, false),
-            // With the rights that some have on their own machine.
+            // A user with local administrator rights.
             "own" => Account { level: Level::High, ..self.of_person(self.person, false) },
             "root" => {
                 let above = above.map_or((0, 0), |a| (a.logon, a.login));
@@ -238,7 +240,7 @@ impl Stage<'_> {
     }
 }
 
-/// A script as PowerShell takes it behind `-EncodedCommand`: UTF-16 in base 64.
+/// Encodes a script for PowerShell's `-EncodedCommand`: Base64 of UTF-16LE.
 fn encoded(script: &str) -> String {
     let bytes: Vec<u8> = script.encode_utf16().flat_map(u16::to_le_bytes).collect();
     let mut text = String::with_capacity(bytes.len() * 4 / 3 + 4);
@@ -252,7 +254,7 @@ fn encoded(script: &str) -> String {
     text
 }
 
-/// Words between bars. A bar with a blank beside it is a shell's.
+/// Splits `text` into alternatives at `|`. A bar next to a space is a shell pipe and is preserved.
 fn alternatives(text: &str) -> Vec<&str> {
     let bytes = text.as_bytes();
     let blank = |at: Option<usize>| at.and_then(|i| bytes.get(i)) == Some(&b' ');
@@ -269,7 +271,7 @@ fn alternatives(text: &str) -> Vec<&str> {
 }
 
 impl Stage<'_> {
-    /// An account that is nobody's own: of a service, or of a person by name.
+    /// Returns the account called `name`, which belongs to a service or a user.
     fn service(&self, name: &str) -> Account {
         let person = self.net.world.people.iter().find(|p| p.name == name);
         let number = match (self.host.linux, person) {
@@ -281,7 +283,7 @@ impl Stage<'_> {
         let logon = match (self.host.linux, person) {
             (false, _) => logon,
             (true, Some(_)) => 1 + logon % 9_000,
-            // Of a daemon.
+            // A daemon has no session.
             (true, None) => 0,
         };
         let domain = DOMAIN.into();

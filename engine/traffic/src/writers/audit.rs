@@ -1,5 +1,5 @@
-//! The log of the Linux audit daemon (`audit.log`), with `name_format = hostname`, so that one
-//! stream holds all machines.
+//! The Linux audit log (`audit.log`). It uses `name_format = hostname`, so that one stream can hold
+//! all machines.
 
 use super::line::{int, micros};
 use super::{Label, Writer};
@@ -12,7 +12,7 @@ use threat::Text;
 #[derive(Clone, Debug, Default)]
 pub struct Audit {
     line: Vec<u8>,
-    /// The last event's number of each machine.
+    /// The last event serial number of each machine.
     numbers: BTreeMap<Text, u64>,
 }
 
@@ -35,7 +35,7 @@ impl Writer for Audit {
             line.extend_from_slice(kind.as_bytes());
             line.extend_from_slice(b" msg=audit(");
             micros(line, record.time.micros());
-            // Milliseconds are all that the kernel gives.
+            // The kernel logs only milliseconds.
             line.truncate(line.len() - 3);
             line.push(b':');
             int(line, *number);

@@ -1,5 +1,5 @@
-//! The authentication log of Linux servers as sshd, PAM, sudo and cron write it, in the frame of
-//! RFC 3164 (as in `/var/log/auth.log`, without a year) or RFC 5424.
+//! The Linux authentication log as written by sshd, PAM, sudo and cron, in RFC 3164 format (as in
+//! `/var/log/auth.log`, without a year) or RFC 5424 format.
 
 use super::line::{hex, int, ip, iso, padded};
 use super::{Label, Writer};
@@ -9,7 +9,7 @@ use std::io::{self, Write};
 use std::net::IpAddr;
 use threat::Timestamp;
 
-/// The frame of a line.
+/// The syslog format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rfc {
     /// `Mar  2 09:00:00 host sshd[123]: ...`
@@ -26,7 +26,6 @@ pub struct AuthLog {
 }
 
 impl AuthLog {
-    /// With that frame.
     pub fn new(rfc: Rfc) -> Self {
         Self { rfc, line: Vec::with_capacity(256) }
     }
@@ -69,7 +68,7 @@ fn frame(line: &mut Vec<u8>, rfc: Rfc, t: Timestamp, auth: &Auth) {
     ];
     let program = program(&auth.event).as_bytes();
     if rfc == Rfc::Rfc5424 {
-        // Facility 10 (authpriv); severity 6, or 5 (notice) for failures.
+        // Facility 10 (authpriv) with severity 6 (info), or 5 (notice) for PAM failures and sudo.
         let failed = matches!(auth.event, AuthEvent::PamFailure { .. } | AuthEvent::Sudo { .. });
         line.extend_from_slice(if failed { b"<85>1 " } else { b"<86>1 " });
         iso(line, t);
@@ -96,7 +95,7 @@ fn frame(line: &mut Vec<u8>, rfc: Rfc, t: Timestamp, auth: &Auth) {
     line.extend_from_slice(auth.host.as_bytes());
     line.push(b' ');
     line.extend_from_slice(program);
-    // sudo's own line has no process number.
+    // sudo's own line has no PID.
     if !matches!(auth.event, AuthEvent::Sudo { .. }) {
         line.push(b'[');
         int(line, auth.pid.into());
@@ -127,7 +126,7 @@ fn message(line: &mut Vec<u8>, auth: &Auth) {
             line.extend_from_slice(b"pam_unix(sshd:auth): authentication failure; logname= ");
             line.extend_from_slice(b"uid=0 euid=0 tty=ssh ruser= rhost=");
             ip(line, *peer);
-            // PAM names only accounts that exist, after two spaces.
+            // PAM logs the user only if the account exists, after two spaces.
             if *invalid { line.push(b' ') } else { put(line, &[b"  user=", user]) }
         }
         AuthEvent::InvalidUser { from: peer } => {
@@ -171,8 +170,8 @@ fn message(line: &mut Vec<u8>, auth: &Auth) {
     }
 }
 
-/// 43 characters of base 64, as OpenSSH prints a key's SHA-256. From 128 bits: enough to tell keys
-/// apart.
+/// Appends a 43-character Base64 fingerprint in the style of OpenSSH's SHA-256. It derives from 128
+/// bits, which is enough to distinguish keys.
 fn fingerprint(line: &mut Vec<u8>, key: u128) {
     const DIGITS: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
     let mut digits = Vec::with_capacity(96);

@@ -1,5 +1,5 @@
-//! Connections as CSV with a header, Zeek's column names and a label column: what flow datasets
-//! look like. Unset values are empty.
+//! Connections as CSV in the style of public flow datasets, with a header, Zeek's column names and
+//! label columns. Unset values are empty.
 
 use super::line::{base62, int, ip, micros, seconds};
 use super::{Label, Writer, campaign};
@@ -19,7 +19,7 @@ pub struct CsvFlows {
 }
 
 impl CsvFlows {
-    /// Always labelled.
+    /// Creates a writer. The output always includes labels.
     pub fn new() -> Self {
         Self::default()
     }
@@ -46,7 +46,7 @@ impl Writer for CsvFlows {
         line.push(b',');
         line.extend_from_slice(c.id.protocol.name().as_bytes());
         line.push(b',');
-        // Several services are a set: quoted, since its separator is ours.
+        // A set of services is comma-separated, so it must be quoted.
         match c.service {
             Some(s) if s.contains(',') => super::line::json(line, s),
             Some(s) => line.extend_from_slice(s.as_bytes()),

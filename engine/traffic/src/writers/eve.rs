@@ -1,5 +1,6 @@
-//! Suricata's EVE: one JSON object per line, `event_type` naming the object that holds the rest.
-//! Written are `flow`, `dns` (a query and an answer), `http`, `tls` and `ssh`; no alerts.
+//! Suricata's EVE format: one JSON object per line, whose `event_type` names the nested object with
+//! the details. Writes `flow`, `dns` (query and answer), `http`, `tls` and `ssh` events, but no
+//! alerts.
 
 use super::line::{iso, json};
 use super::zeek_json::{Object, list};
@@ -17,7 +18,7 @@ pub struct Eve {
 }
 
 impl Eve {
-    /// `labelled` adds the keys `label` and `detailedlabel`.
+    /// Creates a writer. `labelled` adds the keys `label` and `detailedlabel`.
     pub fn new(labelled: bool) -> Self {
         Self { labelled, line: Vec::with_capacity(1_024) }
     }
@@ -32,7 +33,7 @@ impl Eve {
     ) -> io::Result<u64> {
         let mut o = Object::new(std::mem::take(&mut self.line));
         stamp(o.key("timestamp"), record.time);
-        // Suricata's ids are 53 bits so that JavaScript can hold them.
+        // Suricata's flow IDs have 53 bits, so that JavaScript can represent them.
         o.int("flow_id", id.uid.high >> 11);
         o.str("in_iface", "eth0");
         o.str("event_type", kind);

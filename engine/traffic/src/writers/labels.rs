@@ -1,15 +1,15 @@
-//! The table of labels as CSV: one row per campaign, lists joined by spaces.
+//! The label table as CSV: one row per campaign, with space-separated lists.
 
 use super::line::iso;
 use crate::label::Label;
 use std::io::{self, Write};
 use threat::Timestamp;
 
-/// Writes `campaign,kind,technique,actors,targets,first,last,records`. Times are UTC; both are
-/// empty for a campaign of which nothing was logged.
+/// Writes the columns `campaign,kind,technique,actors,targets,first,last,records`. Times are UTC,
+/// and empty for a campaign without records.
 ///
 /// # Errors
-/// Those of `out`.
+/// Fails if writing to `out` fails.
 pub fn write(out: &mut dyn Write, labels: &[Label]) -> io::Result<()> {
     writeln!(out, "campaign,kind,technique,actors,targets,first,last,records")?;
     for label in labels {

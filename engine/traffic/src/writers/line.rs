@@ -1,5 +1,5 @@
-//! Bytes of single values: integers, times, addresses, ids, JSON strings. Formatting through `fmt`
-//! would be most of the generator's time; these push digits themselves.
+//! Appends integers, times, addresses, IDs and JSON strings to a line buffer. The digits are
+//! written directly, because `fmt` would dominate the generator's run time.
 
 use crate::calendar::Civil;
 use crate::record::Uid;
@@ -7,7 +7,7 @@ use std::io::Write;
 use std::net::IpAddr;
 use threat::Timestamp;
 
-/// A whole number.
+/// Appends an integer.
 pub(super) fn int(line: &mut Vec<u8>, n: u64) {
     let mut digits = [0u8; 20];
     let mut at = digits.len();
@@ -23,7 +23,7 @@ pub(super) fn int(line: &mut Vec<u8>, n: u64) {
     line.extend_from_slice(&digits[at..]);
 }
 
-/// A whole number with at least `width` digits.
+/// Appends an integer, zero-padded to `width` digits.
 pub(super) fn padded(line: &mut Vec<u8>, n: u64, width: usize) {
     let mut scale = 1;
     for _ in 1..width {
@@ -32,16 +32,15 @@ pub(super) fn padded(line: &mut Vec<u8>, n: u64, width: usize) {
             line.push(b'0');
         }
     }
-    // Zeros were pushed for each missing place, greatest last: the count is what matters.
     int(line, n);
 }
 
-/// Seconds with six decimals, as Zeek prints `time` and `interval`.
+/// Appends seconds with six decimals, as Zeek prints `time` and `interval`.
 pub(super) fn seconds(line: &mut Vec<u8>, secs: f64) {
     micros(line, (secs.max(0.0) * 1e6).round() as i64);
 }
 
-/// Microseconds as seconds with six decimals.
+/// Appends microseconds as seconds with six decimals.
 pub(super) fn micros(line: &mut Vec<u8>, micros: i64) {
     if micros < 0 {
         line.push(b'-');
@@ -52,7 +51,7 @@ pub(super) fn micros(line: &mut Vec<u8>, micros: i64) {
     padded(line, n % 1_000_000, 6);
 }
 
-/// An address.
+/// Appends an IP address.
 pub(super) fn ip(line: &mut Vec<u8>, addr: IpAddr) {
     match addr {
         IpAddr::V4(a) => {
@@ -68,13 +67,13 @@ pub(super) fn ip(line: &mut Vec<u8>, addr: IpAddr) {
     }
 }
 
-/// Anything that can be displayed.
+/// Appends formatted text.
 pub(super) fn text(line: &mut Vec<u8>, args: std::fmt::Arguments<'_>) {
-    // Writing to a vector cannot fail.
+    // Writing to a `Vec` cannot fail.
     let _ = line.write_fmt(args);
 }
 
-/// A connection's or file's id as Zeek prints them: a letter and base-62 digits.
+/// Appends a connection or file ID as Zeek prints it: a letter followed by base-62 digits.
 pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
     const DIGITS: &[u8; 62] = b"0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     line.push(letter);
@@ -86,7 +85,7 @@ pub(crate) fn base62(line: &mut Vec<u8>, letter: u8, uid: Uid) {
     }
 }
 
-/// `n` low bytes of a number as hexadecimal digits, with a separator if given.
+/// Appends the low `bytes` bytes of `n` in hex, with an optional separator.
 pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, between: Option<u8>) {
     const DIGITS: &[u8; 16] = b"0123456789abcdef";
     for i in (0..bytes).rev() {
@@ -99,7 +98,7 @@ pub(super) fn hex(line: &mut Vec<u8>, n: u128, bytes: usize, between: Option<u8>
     }
 }
 
-/// A JSON string with its quotes.
+/// Appends a quoted JSON string.
 pub(super) fn json(line: &mut Vec<u8>, s: &str) {
     line.push(b'"');
     for &b in s.as_bytes() {
@@ -112,7 +111,7 @@ pub(super) fn json(line: &mut Vec<u8>, s: &str) {
     line.push(b'"');
 }
 
-/// `2026-03-02T09:00:00.000000` without a zone.
+/// Appends a time as `2026-03-02T09:00:00.000000`, without a zone.
 pub(crate) fn iso(line: &mut Vec<u8>, t: Timestamp) {
     let c = Civil::of(t);
     let parts = [

@@ -1,6 +1,8 @@
-//! Records become bytes: Zeek's TSV and JSON logs, Suricata's EVE, syslog of sshd and PAM, CSV
-//! flows, and the table of labels. A writer puts one stream of bytes into whatever it is given;
-//! which file that is, is the caller's business. Files (`files.log`) and alerts are not written.
+//! Log formats for generated records: Zeek TSV and JSON, Suricata EVE, syslog, CSV flows, Windows
+//! events, auditd and the label table.
+//!
+//! Each writer produces one byte stream, and the caller decides where it goes. Zeek's `files.log`
+//! and alerts are not generated.
 
 pub mod audit;
 pub mod auth_log;
@@ -19,25 +21,25 @@ use threat::Timestamp;
 
 /// Writes the records of one log.
 pub trait Writer {
-    /// What stands before the first record.
+    /// Writes the log's header.
     ///
     /// # Errors
-    /// Those of `out`.
+    /// Fails if writing to `out` fails.
     fn begin(&mut self, out: &mut dyn Write, start: Timestamp) -> io::Result<()> {
         let _ = (out, start);
         Ok(())
     }
 
-    /// Writes the record if it belongs into this log; how many lines that made.
+    /// Writes `record` if it belongs in this log. Returns the number of lines written.
     ///
     /// # Errors
-    /// Those of `out`.
+    /// Fails if writing to `out` fails.
     fn write(&mut self, out: &mut dyn Write, record: &Record, labels: &[Label]) -> io::Result<u64>;
 
-    /// What stands after the last record.
+    /// Writes the log's footer.
     ///
     /// # Errors
-    /// Those of `out`.
+    /// Fails if writing to `out` fails.
     fn end(&mut self, out: &mut dyn Write, end: Timestamp) -> io::Result<()> {
         let _ = (out, end);
         Ok(())
@@ -47,23 +49,17 @@ pub trait Writer {
 /// A Zeek log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Log {
-    /// `conn`
     Conn,
-    /// `dns`
     Dns,
-    /// `http`
     Http,
-    /// `ssl`
     Ssl,
-    /// `ssh`
     Ssh,
 }
 
 impl Log {
-    /// All.
     pub const ALL: [Self; 5] = [Self::Conn, Self::Dns, Self::Http, Self::Ssl, Self::Ssh];
 
-    /// Its `#path`.
+    /// Returns the log's `#path`.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Conn => "conn",
@@ -86,7 +82,7 @@ impl Log {
     }
 }
 
-/// A way of writing a scenario down.
+/// An output format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
     /// Zeek logs with headers, one file per log.
@@ -108,7 +104,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// All with their names.
+    /// All formats with their names.
     pub const ALL: [(&'static str, Self); 8] = [
         ("zeek-tsv", Self::ZeekTsv),
         ("zeek-json", Self::ZeekJson),
@@ -120,18 +116,18 @@ impl Format {
         ("auditd", Self::Auditd),
     ];
 
-    /// Whether hosts write it about themselves.
+    /// Returns whether this is a host log format.
     pub const fn is_of_hosts(self) -> bool {
         matches!(self, Self::Windows | Self::Auditd)
     }
 
-    /// By name.
+    /// Returns the format called `name`.
     pub fn parse(name: &str) -> Option<Self> {
         Self::ALL.into_iter().find(|(n, _)| *n == name).map(|(_, f)| f)
     }
 
-    /// Usual file names with their writers. `labelled` adds the label to each record where the
-    /// format has a place for it (CSV always has it, syslog never).
+    /// Returns the default file names and their writers. `labelled` adds a label to each record if
+    /// the format allows it. CSV is always labelled, and syslog never.
     pub fn streams(self, labelled: bool) -> Vec<(String, Box<dyn Writer>)> {
         let zeek = |make: fn(Log, bool) -> Box<dyn Writer>, ending: &str| {
             Log::ALL
@@ -157,13 +153,13 @@ impl Format {
     }
 }
 
-/// The campaign's name, if the record belongs to one.
+/// Returns the ID of the record's campaign, if any.
 fn campaign<'a>(record: &Record, labels: &'a [Label]) -> Option<&'a str> {
     let label = labels.get(usize::from(record.campaign?.0))?;
     Some(label.id.as_str())
 }
 
-/// The words of an HTTP status.
+/// Returns the reason phrase of an HTTP status.
 const fn status_words(status: u16) -> &'static str {
     match status {
         200 => "OK",

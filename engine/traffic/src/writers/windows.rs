@@ -1,5 +1,5 @@
-//! Windows event logs of all machines as JSON lines, flat, as NXLog's `to_json` ships them: system
-//! fields first, then the event's own data by name.
+//! Windows event logs as flat JSON lines, in the layout of NXLog's `to_json`: the system fields,
+//! followed by the event data.
 
 use super::line::{int, iso, json};
 use super::{Label, Writer};
@@ -12,7 +12,7 @@ use threat::Text;
 #[derive(Clone, Debug, Default)]
 pub struct Windows {
     line: Vec<u8>,
-    /// The last record's number in each log of each machine.
+    /// The last record number of each machine and channel.
     numbers: BTreeMap<(Text, &'static str), u64>,
 }
 

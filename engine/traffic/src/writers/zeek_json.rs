@@ -1,5 +1,5 @@
-//! Zeek's logs as JSON lines: one object per record, ids under flat keys with dots, unset fields
-//! left out, times as seconds.
+//! Zeek logs as JSON lines: one object per record, with dotted `id.*` keys, times in seconds, and
+//! unset fields omitted.
 
 use super::line::{base62, hex, int, ip, json, micros, seconds};
 use super::{Label, Log, Writer, campaign, status_words};
@@ -8,7 +8,7 @@ use crate::world::is_local;
 use std::io::{self, Write};
 use threat::Timestamp;
 
-/// Algorithms of every SSH session here: both sides are recent.
+/// The algorithms of every generated SSH session, as negotiated between recent versions.
 pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
     ("cipher_alg", "chacha20-poly1305@openssh.com"),
     ("mac_alg", "umac-64-etm@openssh.com"),
@@ -17,17 +17,17 @@ pub(super) const SSH_ALGORITHMS: [(&str, &str); 5] = [
     ("host_key_alg", "ssh-ed25519"),
 ];
 
-/// Handshake letters of a TLS session.
+/// Returns Zeek's `ssl_history` for a TLS session.
 pub(super) const fn ssl_history(s: &Ssl) -> &'static str {
     match (s.validation.is_some(), s.resumed) {
-        // 1.3 and resumed sessions show no certificate.
+        // TLS 1.3 and resumed sessions expose no certificate.
         (false, true) => "CsiI",
         (false, false) => "CsiI",
         (true, _) => "CsxknGIi",
     }
 }
 
-/// Zeek's direction of an SSH session; `None` inside.
+/// Returns Zeek's `direction` for an SSH session, or `None` unless it crosses the network boundary.
 pub(super) fn direction(id: &ConnId) -> Option<&'static str> {
     match (is_local(id.orig), is_local(id.resp)) {
         (false, true) => Some("INBOUND"),
@@ -45,7 +45,7 @@ pub struct ZeekJson {
 }
 
 impl ZeekJson {
-    /// For one log; `labelled` adds the keys `label` and `detailedlabel`.
+    /// Creates a writer for `log`. `labelled` adds the keys `label` and `detailedlabel`.
     pub fn new(log: Log, labelled: bool) -> Self {
         Self { log, labelled, line: Vec::with_capacity(1_024) }
     }
@@ -77,7 +77,7 @@ impl Writer for ZeekJson {
     }
 }
 
-/// One object under way.
+/// A JSON object under construction.
 pub(super) struct Object {
     pub line: Vec<u8>,
     open: bool,
@@ -90,7 +90,7 @@ impl Object {
         Self { line, open: true }
     }
 
-    /// The key; the value is to follow.
+    /// Writes a key and returns the buffer for its value.
     pub(super) fn key(&mut self, key: &str) -> &mut Vec<u8> {
         if !self.open {
             self.line.push(b',');

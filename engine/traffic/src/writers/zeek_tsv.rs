@@ -1,5 +1,5 @@
-//! Zeek's ASCII logs: header lines, then tab-separated values, `-` for unset and `(empty)` for
-//! empty, as the reference of Zeek's logging framework describes them.
+//! Zeek's ASCII logs as documented for its logging framework: header lines, then tab-separated
+//! values, with `-` for unset and `(empty)` for empty.
 
 use super::line::{base62, hex, int, ip, micros, seconds};
 use super::{Label, Log, Writer, campaign, status_words};
@@ -12,7 +12,7 @@ use threat::Timestamp;
 const ID: &str = "ts uid id.orig_h id.orig_p id.resp_h id.resp_p";
 const ID_TYPES: &str = "time string addr port addr port";
 
-/// Fields and types after the connection's id.
+/// Returns the field names and types that follow the connection ID.
 const fn columns(log: Log) -> (&'static str, &'static str) {
     match log {
         Log::Conn => (
@@ -60,7 +60,7 @@ pub struct ZeekTsv {
 }
 
 impl ZeekTsv {
-    /// For one log; `labelled` adds the columns `label` and `detailedlabel`.
+    /// Creates a writer for `log`. `labelled` adds the columns `label` and `detailedlabel`.
     pub fn new(log: Log, labelled: bool) -> Self {
         Self { log, labelled, line: Vec::with_capacity(512) }
     }
@@ -119,7 +119,7 @@ impl Writer for ZeekTsv {
     }
 }
 
-/// One line under way. Every method but the first puts its tab before its value.
+/// A row under construction. Every method except `head` writes a tab before its value.
 struct Row {
     line: Vec<u8>,
 }
@@ -165,7 +165,7 @@ impl Row {
         self.str(if b { "T" } else { "F" });
     }
 
-    /// Text that cannot hold a tab.
+    /// Appends text without escaping.
     fn str(&mut self, s: &str) {
         self.tab();
         self.line.extend_from_slice(s.as_bytes());
@@ -175,7 +175,8 @@ impl Row {
         self.str(s.unwrap_or("-"));
     }
 
-    /// Text from outside: separators, line ends and unset marks are escaped as Zeek does.
+    /// Appends untrusted text, escaping separators, control characters and the unset marker as Zeek
+    /// does.
     fn free(&mut self, s: &str) {
         self.tab();
         match s {
@@ -237,7 +238,7 @@ impl Row {
                 if i > 0 {
                     self.line.push(b',');
                 }
-                // The set separator inside an element is escaped.
+                // Escape the set separator inside an element.
                 for &b in answer.as_bytes() {
                     if b == b',' {
                         self.line.extend_from_slice(b"\\x2c")
@@ -279,7 +280,7 @@ impl Row {
         self.file(h.response_bytes, h.id.uid, 0xa3, h.mime);
     }
 
-    /// File id, name and media type of a body, if there was one.
+    /// Appends the file ID, name and media type of a body, or unset values if there is none.
     fn file(&mut self, bytes: u64, uid: Uid, salt: u64, mime: Option<&str>) {
         if bytes == 0 {
             return self.str("-\t-\t-");

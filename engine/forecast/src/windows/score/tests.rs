@@ -7,7 +7,7 @@ fn marks(text: &str) -> Vec<bool> {
     text.chars().map(|c| c == 'x').collect()
 }
 
-/// `?` was not observed.
+/// Parses outcomes, where `?` marks an unobserved step.
 fn came(text: &str) -> Vec<Option<bool>> {
     text.chars().map(|c| (c != '?').then_some(c == 'x')).collect()
 }
@@ -19,8 +19,8 @@ fn windows_episodes_and_steps_are_counted_as_by_hand() {
         &came("...x.......x....xx"),
         1,
     );
-    // The first window ends a step before a critical one, which is within the gap; the second is
-    // three steps early. The first episode is covered by no window, nor is the second.
+    // The first window ends one step before a critical step, which is within the gap. The second is
+    // three steps early. No window covers the first or second episode.
     assert_eq!((tally.windows, tally.windows_right), (3, 2));
     assert_eq!((tally.episodes, tally.episodes_found), (3, 1));
     assert_eq!(tally.leads, [16]);
@@ -43,7 +43,8 @@ fn a_gap_that_windows_cover_belongs_to_them_but_was_not_said_step_by_step() {
 fn an_episode_is_found_when_a_window_first_covers_it() {
     let tally = Tally::of(&marks("....x"), &came("..xxx"), 0);
     assert_eq!((tally.episodes_found, tally.leads[0]), (1, 4));
-    // The first window counts, wherever others lie; a neighbour within the gap covers nothing.
+    // The first covering window sets the lead. An adjacent window does not cover an episode, even
+    // within the gap.
     assert_eq!(Tally::of(&marks("..x.x"), &came("..xxx"), 0).leads, [2]);
     assert_eq!(Tally::of(&marks(".x..."), &came("..xxx"), 2).episodes_found, 0);
 }
@@ -52,7 +53,7 @@ fn an_episode_is_found_when_a_window_first_covers_it() {
 fn what_was_not_observed_is_neither_right_nor_wrong() {
     let tally = Tally::of(&marks("xx..x."), &came("??..?x"), 0);
     assert_eq!((tally.windows, tally.steps_said, tally.episodes), (0, 0, 1));
-    // Steps beyond what is known are not observed, either.
+    // Steps beyond the outcomes are also unobserved.
     assert_eq!(Tally::of(&marks("xx"), &[], 0), Tally::default());
 }
 
@@ -81,32 +82,32 @@ fn last_week_is_the_same_hour_of_it() {
     values[24 * 8 + 5] = 9.0;
     let series =
         |values: &[f64]| Series::new(Grid::HOURLY, Timestamp::default(), values.to_vec()).unwrap();
-    // A day before the burst is a week old.
+    // The burst becomes one week old a day into the forecast.
     let said = last_season(&series(&values[..24 * 14]), &[5.0; 72]);
     assert_eq!(said.iter().position(|s| *s), Some(24 + 5));
     assert_eq!(said.iter().filter(|s| **s).count(), 1);
-    // Thresholds are those of the steps, and what equals one does not pass it.
+    // Thresholds apply per step, and an equal value does not exceed one.
     let mut thresholds = vec![5.0; 72];
     thresholds[24 + 5] = 9.0;
     assert!(!last_season(&series(&values[..24 * 14]), &thresholds).contains(&true));
-    // Beyond a week it is the latest week known again.
+    // Beyond a week, the last known week repeats.
     let far = last_season(&series(&values[..24 * 14]), &[5.0; 24 * 14]);
     let at: Vec<usize> = (0..far.len()).filter(|step| far[*step]).collect();
     assert_eq!(at, [24 + 5, 24 * 8 + 5]);
-    // Within the first week nothing is known of the one before.
+    // The first week has no previous week.
     assert_eq!(last_season(&series(&[9.0; 48]), &[5.0; 24]), [false; 24]);
 }
 
 #[test]
 fn a_forecaster_and_last_week_are_counted_alike() {
-    // A hundred at 3 and 4 o'clock but on the seventh day, which last week takes for the rule.
+    // The value is 100 at 03:00 and 04:00 on every day but the seventh.
     let value = |h: usize| match (h / 24 % 7, h % 24) {
         (6, _) => 10.0,
         (_, 3 | 4) => 100.0,
         _ => 10.0,
     };
     let mut values: Vec<f64> = (0..24 * 36).map(|h| value(h) + (h % 5) as f64).collect();
-    // Last week's burst at noon does not come back.
+    // Last week's burst at noon does not recur.
     values[24 * 28 + 12] = 100.0;
     let all = Series::new(Grid::HOURLY, Timestamp::default(), values).unwrap();
     let known = all.until(24 * 35);

@@ -1,5 +1,5 @@
-//! Documents of Auditbeat, and of others that write what programs did by the names of the Elastic
-//! Common Schema.
+//! Documents from Auditbeat and other agents that report process activity in the Elastic Common
+//! Schema (ECS).
 
 use super::super::Reading;
 use super::told::{Path, Told};
@@ -9,7 +9,7 @@ use crate::record::Parsed;
 use std::borrow::Cow;
 use threat::Text;
 
-/// Names of the schema, and what the audit daemon calls the same.
+/// ECS field names and their audit daemon equivalents.
 const NAMES: [(&str, &str); 18] = [
     ("process.executable", "exe"),
     ("process.name", "comm"),
@@ -31,7 +31,7 @@ const NAMES: [(&str, &str); 18] = [
     ("tags", "key"),
 ];
 
-/// An audit event, or a program's start on Linux.
+/// Returns whether `fields` are an audit event or a Linux process start.
 pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     let inside = |outer, inner| match json::get(fields, outer) {
         Some(Json::Map(members)) => json::get(members, inner),
@@ -51,7 +51,7 @@ pub(crate) fn claims(fields: &Fields<'_>) -> bool {
     agent == Some("auditbeat") || (of_linux && inside("process", "executable").is_some())
 }
 
-/// Reads one document.
+/// Parses one document.
 pub(super) fn read(fields: Fields<'_>, reading: &Reading<'_>) -> Result<Parsed, Error> {
     if !claims(&fields) {
         return Err(Error::Foreign("of Auditbeat"));
@@ -72,7 +72,7 @@ pub(super) fn read(fields: Fields<'_>, reading: &Reading<'_>) -> Result<Parsed, 
         }
     }
     for (name, own) in NAMES {
-        // of several tags each is the key of a rule
+        // Each tag is the key of an audit rule.
         for value in json::get(&flat, name).map(Json::texts).unwrap_or_default() {
             told.field(own, Cow::Owned(value.into()));
         }
@@ -97,7 +97,7 @@ pub(super) fn read(fields: Fields<'_>, reading: &Reading<'_>) -> Result<Parsed, 
     told.event(&reading.around)
 }
 
-/// The arguments of a program that was started.
+/// Adds the arguments of a started program.
 fn started_with(flat: &Fields<'_>, told: &mut Told<'_>) {
     let of = |name| json::get(flat, name).map(Json::texts).unwrap_or_default();
     let mut arguments: Vec<Text> = of("process.args");
@@ -108,7 +108,7 @@ fn started_with(flat: &Fields<'_>, told: &mut Told<'_>) {
     arguments.iter().for_each(|argument| told.argument("", argument));
 }
 
-/// The files of a system call.
+/// Returns the paths of a system call.
 fn paths(flat: &Fields<'_>) -> Vec<Path<'static>> {
     let Some(Json::List(items)) = json::get(flat, "auditd.paths") else { return Vec::new() };
     let path = |item: &Json<'_>| {

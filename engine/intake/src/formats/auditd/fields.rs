@@ -1,9 +1,9 @@
-//! Names and values in the text of an audit record.
+//! Splits the text of an audit record into names and values.
 
 use std::borrow::Cow;
 
-/// Fields that hold what somebody may have chosen: a text that has spaces, quotes or worse in it is
-/// written in hex.
+/// Returns whether a field holds untrusted text, which is hex-encoded if it contains spaces, quotes
+/// or other special characters.
 pub(super) fn is_text(name: &str) -> bool {
     const TEXTS: [&str; 13] = [
         "acct",
@@ -23,14 +23,17 @@ pub(super) fn is_text(name: &str) -> bool {
     TEXTS.contains(&name)
 }
 
-/// The arguments of a program; a long one comes in parts, `a3[0]`, `a3[1]`.
+/// Returns whether `name` is a program argument. A long argument is split into `a3[0]`, `a3[1]` and
+/// so on.
 pub(super) fn is_argument(name: &str) -> bool {
     let number = name.strip_prefix('a').and_then(|n| n.split('[').next());
     number.is_some_and(|n| !n.is_empty() && n.bytes().all(|b| b.is_ascii_digit()))
 }
 
-/// Names and values of a record, these as they are written. What has no quotes goes on up to the
-/// next name; of arguments without quotes (`printed`) up to that of the next argument.
+/// Returns the names and undecoded values of a record.
+///
+/// An unquoted value extends to the next field name. In an `interpreted` `EXECVE` record, it
+/// extends to the next argument name.
 pub(super) fn fields(
     text: &str,
     printed: bool,
@@ -41,7 +44,7 @@ pub(super) fn fields(
         let (before, after) = rest.split_once('=')?;
         let name = before.rsplit([' ', '\'', '(']).next().unwrap_or(before);
         let end = match after.bytes().next() {
-            // the fields of a program's own message
+            // A user-space message has its own fields inside single quotes.
             Some(b'\'') => 0,
             _ if printed && name == "proctitle" => after.len(),
             Some(b'"') if !printed => after[1..].find('"').map_or(after.len(), |end| end + 2),
@@ -61,19 +64,19 @@ pub(super) fn fields(
     })
 }
 
-/// The name of the field that a text begins with.
+/// Returns the field name at the start of `text`.
 fn named(text: &str) -> Option<&str> {
     let end = text.find(|c: char| !(c.is_ascii_alphanumeric() || "_-[]".contains(c)))?;
     (end > 0 && text[end..].starts_with('=')).then(|| &text[..end])
 }
 
-/// A value without quotes, and in clear text where it may be in hex.
+/// Removes the quotes from `value`, or hex-decodes it if `may_be_hex` is set.
 pub(super) fn decoded(value: &str, may_be_hex: bool) -> Cow<'_, str> {
     if let Some(inner) = value.strip_prefix('"') {
         return Cow::Borrowed(inner.strip_suffix('"').unwrap_or(inner));
     }
     match bytes(value).filter(|_| may_be_hex) {
-        // what parts the arguments in a title
+        // NUL bytes separate the arguments in a process title.
         Some(bytes) => {
             let end = bytes.iter().rposition(|b| *b != 0).map_or(0, |last| last + 1);
             Cow::Owned(String::from_utf8_lossy(&bytes[..end]).replace('\0', " "))
@@ -82,7 +85,7 @@ pub(super) fn decoded(value: &str, may_be_hex: bool) -> Cow<'_, str> {
     }
 }
 
-/// What a text in hex stands for.
+/// Decodes a hex string.
 pub(super) fn bytes(text: &str) -> Option<Vec<u8>> {
     let digit = |b: u8| char::from(b).to_digit(16).map(|d| d as u8);
     let pairs = text.as_bytes().chunks_exact(2);

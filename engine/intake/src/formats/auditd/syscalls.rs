@@ -1,13 +1,13 @@
-//! Names of system calls, which logs that were not enriched have as numbers. Rules ask for names.
+//! System call names by number. Rules match names, but unenriched logs contain only numbers.
 
-/// The architectures of servers, as audit records write them.
+/// The server architectures, as written in audit records.
 const X86_64_ARCH: &str = "c000003e";
 const AARCH64_ARCH: &str = "c00000b7";
 
-/// Since Linux 5.1 new calls have one number on all architectures, beginning with this.
+/// The first number shared by all architectures, which applies to calls added since Linux 5.1.
 const COMMON_FIRST: usize = 424;
 
-/// By number, from 0.
+/// Names indexed by number.
 const X86_64: &str = "\
     read write open close stat fstat lstat poll lseek mmap mprotect munmap brk rt_sigaction \
     rt_sigprocmask rt_sigreturn ioctl pread pwrite readv writev access pipe select sched_yield \
@@ -47,7 +47,7 @@ const X86_64: &str = "\
     mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect pkey_alloc pkey_free statx io_pgetevents \
     rseq";
 
-/// By number, from 0; `-` is none.
+/// Names indexed by number. `-` marks an unused number.
 const AARCH64: &str = "\
     io_setup io_destroy io_submit io_cancel io_getevents setxattr lsetxattr fsetxattr getxattr \
     lgetxattr fgetxattr listxattr llistxattr flistxattr removexattr lremovexattr fremovexattr \
@@ -82,7 +82,7 @@ const AARCH64: &str = "\
     userfaultfd membarrier mlock2 copy_file_range preadv2 pwritev2 pkey_mprotect pkey_alloc \
     pkey_free statx io_pgetevents rseq kexec_file_load";
 
-/// By number, from [`COMMON_FIRST`].
+/// Names indexed by number, starting at [`COMMON_FIRST`].
 const COMMON: &str = "\
     pidfd_send_signal io_uring_setup io_uring_enter io_uring_register open_tree move_mount fsopen \
     fsconfig fsmount fspick pidfd_open clone3 close_range openat2 pidfd_getfd faccessat2 \
@@ -90,7 +90,7 @@ const COMMON: &str = "\
     landlock_add_rule landlock_restrict_self memfd_secret process_mrelease futex_waitv \
     set_mempolicy_home_node";
 
-/// The name of a call, by the architecture and the number that a record has.
+/// Returns the name of system call `number` on `arch`.
 pub(super) fn name(arch: &str, number: &str) -> Option<&'static str> {
     let number: usize = number.parse().ok()?;
     let (names, first) = match arch {

@@ -1,4 +1,4 @@
-//! What the records of one audit event say together, and the event that they make.
+//! Merges the records of one audit event into an event.
 
 use super::{fields, syscalls};
 use crate::error::Error;
@@ -10,18 +10,18 @@ use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use threat::event::{AuthActivity, Authentication, Body, Outcome};
 use threat::{Host, Text, Timestamp};
 
-/// Arguments that keep a field of their own; the command line has all.
+/// The number of arguments that get their own field. The command line contains all of them.
 const ARGUMENTS: usize = 24;
 
-/// A file that a system call was about.
+/// A path that a system call accessed.
 #[derive(Debug, Default)]
 pub(super) struct Path<'a> {
     pub(super) name: Cow<'a, str>,
-    /// What became of it: `NORMAL`, `CREATE`, `DELETE`, or `PARENT` for its folder.
+    /// The `nametype`: `NORMAL`, `CREATE`, `DELETE`, or `PARENT` for the containing directory.
     pub(super) kind: Cow<'a, str>,
 }
 
-/// All that is known of an event, under the names that the daemon writes.
+/// The accumulated fields of one audit event, under the daemon's names.
 #[derive(Debug, Default)]
 pub(super) struct Told<'a> {
     pub(super) time: Option<Timestamp>,
@@ -30,12 +30,12 @@ pub(super) struct Told<'a> {
     fields: Vec<(Cow<'a, str>, Cow<'a, str>)>,
     arguments: Vec<String>,
     pub(super) paths: Vec<Path<'a>>,
-    /// The other side of a connection.
+    /// The remote address of a connection.
     pub(super) peer: Option<(IpAddr, u16)>,
 }
 
 impl<'a> Told<'a> {
-    /// A record of that type is among them.
+    /// Records that the event includes a record of type `kind`.
     pub(super) fn kind(&mut self, kind: impl Into<Cow<'a, str>>) {
         let kind = kind.into();
         if !self.kinds.contains(&kind) {
@@ -43,7 +43,7 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// A field; what was told first stays.
+    /// Adds a field. The first value for a name wins.
     pub(super) fn field(&mut self, name: impl Into<Cow<'a, str>>, value: Cow<'a, str>) {
         let name = name.into();
         if self.get(&name).is_none() {
@@ -51,14 +51,14 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// What the record of the system call says, which the others of its event do not.
+    /// Returns the `SYSCALL` fields to copy to the other records of the event.
     pub(super) fn call(&self) -> Vec<(String, String)> {
         let of_call = |name: &str| !matches!(name, "arch" | "items" | "exit");
         let fields = self.fields.iter().filter(|(name, _)| of_call(name));
         fields.map(|(name, value)| (name.to_string(), value.to_string())).collect()
     }
 
-    /// An argument of the program, or a part of it.
+    /// Adds a program argument, or a continuation of the last one.
     pub(super) fn argument(&mut self, name: &str, value: &str) {
         match name.split_once('[') {
             Some((_, "0]")) | None => self.arguments.push(value.to_owned()),
@@ -69,7 +69,7 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// The other side of a connection: a socket's address in hex, or as `ausearch` prints it.
+    /// Sets the peer from a socket address, either in hex or as printed by `ausearch`.
     pub(super) fn address(&mut self, value: &str) {
         let of_printed = || {
             let inner = value.strip_prefix('{')?.strip_suffix('}')?;
@@ -87,7 +87,7 @@ impl<'a> Told<'a> {
         self.kinds.iter().any(|k| k == kind)
     }
 
-    /// An account by its name, else by its number.
+    /// Returns an account's name, falling back to its number.
     fn account(&self, name: &str, number: &str) -> Option<&str> {
         let found = self.get(name).or_else(|| self.get(number))?;
         match found {
@@ -97,7 +97,7 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// A path from the root, where the folder is known in which the process was.
+    /// Makes `name` absolute if the working directory is known.
     fn whole(&self, name: &str) -> String {
         match self.get("cwd") {
             Some(folder) if !name.starts_with('/') && folder.starts_with('/') => {
@@ -108,7 +108,8 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// The program as it was called, with its folder: `/usr/bin/sh` is somebody's `dash`.
+    /// Returns the path of the program as it was invoked, because `exe` resolves symlinks such as
+    /// `sh` to `dash`.
     fn image(&self) -> Option<String> {
         let called = self.arguments.first().map_or("", String::as_str);
         let file = |path: &str| path.rsplit('/').next().map(str::to_owned);
@@ -118,12 +119,12 @@ impl<'a> Told<'a> {
             (_, Some(exe)) => Some(exe.to_owned()),
             _ if called.is_empty() => None,
             _ if called.contains('/') => Some(called.to_owned()),
-            // rules look for a name behind a slash
+            // Rules match the name with a leading slash.
             _ => Some(format!("/{called}")),
         }
     }
 
-    /// Whether the call opened its file for writing.
+    /// Returns whether the system call opened its file for writing.
     fn writes(&self) -> bool {
         let flags = match self.get("SYSCALL") {
             Some("creat" | "truncate") => return true,
@@ -132,13 +133,13 @@ impl<'a> Told<'a> {
             _ => None,
         };
         let Some(flags) = flags else { return false };
-        // O_WRONLY and O_RDWR; `ausearch` prints their names
+        // O_WRONLY or O_RDWR, which `ausearch` prints by name.
         let bits = u64::from_str_radix(flags, 16).is_ok_and(|bits| bits & 3 != 0);
         bits || flags.contains("O_WRONLY") || flags.contains("O_RDWR")
     }
 
-    /// Files that were made or written by a program that is known: rules leave out package managers
-    /// and the like.
+    /// Returns the files created or written. The result is empty if the program is unknown, because
+    /// rules need it to exclude package managers and the like.
     fn written(&self) -> Vec<String> {
         let of = |kind: &str| -> Vec<String> {
             let found = self.paths.iter().filter(|path| path.kind == kind);
@@ -152,7 +153,7 @@ impl<'a> Told<'a> {
         }
     }
 
-    /// A logon: one that PAM refused, or the session that a login service opened.
+    /// Returns the logon, if PAM rejected one or a login service opened a session.
     fn logon(&self) -> Option<Authentication> {
         let service = self.get("exe")?.rsplit('/').next()?;
         let outcome = match (self.is("USER_AUTH"), self.is("USER_START"), self.get("res")?) {
@@ -176,7 +177,7 @@ impl<'a> Told<'a> {
         })
     }
 
-    /// The event. Of a host that no record names, the wrapper around them may know.
+    /// Builds the event. The envelope supplies the time and host if no record has them.
     pub(super) fn event(mut self, around: &Around) -> Result<Parsed, Error> {
         let call = self.get("syscall").and_then(|number| match self.get("arch") {
             Some(arch) if number.bytes().all(|b| b.is_ascii_digit()) => {
@@ -204,13 +205,13 @@ impl<'a> Told<'a> {
         draft.finish("linux", "auditd")
     }
 
-    /// What rules ask for, by Sysmon's names first.
+    /// Adds the untyped fields, starting with those under Sysmon's names.
     fn keep(self, draft: &mut Draft, user: Option<Text>) {
         let mut text = |name: &str, value: &str| draft.keep(name, Json::cell(value));
         let starts = !self.arguments.is_empty();
         let command = match (starts, self.get("cmd")) {
             (true, _) => Some(self.arguments.join(" ")),
-            // a command that sudo was asked for
+            // A command passed to sudo.
             (false, Some(command)) if self.is("USER_CMD") => Some(command.to_owned()),
             _ => None,
         };
@@ -245,7 +246,7 @@ impl<'a> Told<'a> {
             draft.keep(&format!("a{at}"), Json::cell(argument));
         }
         for (name, value) in self.fields {
-            // of a program's start these are places in its memory
+            // In the `SYSCALL` record of a program start, these are only memory addresses.
             let replaced = starts && fields::is_argument(&name);
             if !replaced && !NOT_KEPT.contains(&name.as_ref()) {
                 draft.keep(&name, Json::Text(value));
@@ -254,11 +255,11 @@ impl<'a> Told<'a> {
     }
 }
 
-/// What no rule asks for; the raw record has it.
+/// Fields that no rule uses. They remain available in the raw record.
 const NOT_KEPT: [&str; 9] =
     ["arch", "egid", "fsgid", "fsuid", "gid", "items", "sgid", "subj", "suid"];
 
-/// One value as itself, several as a list.
+/// Adds one value as a scalar, or several as a list.
 fn several(draft: &mut Draft, name: &str, mut values: Vec<String>) {
     let one = |value: String| Json::Text(Cow::Owned(value));
     match values.len() {
@@ -268,7 +269,8 @@ fn several(draft: &mut Draft, name: &str, mut values: Vec<String>) {
     }
 }
 
-/// An address of the internet: family in the host's order, then port and address in the network's.
+/// Parses an IPv4 or IPv6 `sockaddr`: the family in host byte order, then the port and address in
+/// network byte order.
 fn socket(bytes: &[u8]) -> Option<(IpAddr, u16)> {
     const INET: u8 = 2;
     const INET6: u8 = 10;

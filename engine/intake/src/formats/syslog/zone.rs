@@ -1,8 +1,8 @@
-//! Infers the time zone of a syslog line from the timestamp that a shipper put around it.
+//! Infers the time zone of a syslog line from the timestamp in its shipper's envelope.
 //!
-//! That timestamp cannot simply replace the line's time: many shippers stamp the moment at which
-//! they read the line, which would compress an old file into a few seconds and invent attacks. It
-//! is used only if it differs from the line's clock by the offset of a real time zone.
+//! That timestamp cannot simply replace the line's time. Many shippers record the moment they read
+//! the line, which would compress an old file into a few seconds and cause false positives. It is
+//! used only if it differs from the line's clock by the offset of a real time zone.
 
 use std::ops::RangeInclusive;
 use threat::Timestamp;
@@ -11,7 +11,8 @@ use threat::Timestamp;
 /// wider range would mistake more lines of an old file for lines from a zone west of UTC.
 const DELAY: RangeInclusive<i64> = -2..=15;
 
-/// The same for lines that would otherwise lie in the future, which no old file explains.
+/// The allowed delay for lines that would otherwise be in the future, which cannot come from an old
+/// file.
 const DELAY_OF_FUTURE_LINES: RangeInclusive<i64> = -120..=600;
 
 /// The UTC offsets in use that are not whole hours, in minutes, with daylight saving time.

@@ -1,11 +1,10 @@
-//! What Winlogbeat, Wazuh and PowerShell call the parts of a Windows event, under the names that
-//! the event log has for them.
+//! Maps the field names of Winlogbeat, Wazuh and PowerShell to those of the Windows event log.
 
 use super::data;
 use crate::json::{self, Fields, Json};
 use std::borrow::Cow;
 
-/// Names of the parts around an event's own data: as they are shipped, and in the event log.
+/// The names of system fields, as shipped and as in the event log.
 const SYSTEM: [(&str, &str); 13] = [
     ("event_id", "EventID"),
     ("eventID", "EventID"),
@@ -22,8 +21,10 @@ const SYSTEM: [(&str, &str); 13] = [
     ("level", "Level"),
 ];
 
-/// Winlogbeat's `winlog` and Wazuh's `win`: system fields beside or in `system`, data in
-/// `event_data`, `user_data` or `eventdata`. Wazuh writes all names with a small first letter.
+/// Flattens Winlogbeat's `winlog` or Wazuh's `win` object.
+///
+/// System fields are at the top level or in `system`. Data fields are in `event_data`, `user_data`
+/// or `eventdata`. Wazuh lowercases the first letter of every name.
 pub(super) fn unify<'a>(parts: Fields<'a>, flat: &mut Fields<'a>) {
     for (name, value) in parts {
         match (name.as_ref(), value) {
@@ -51,7 +52,8 @@ fn capital(name: Cow<'_, str>) -> Cow<'_, str> {
     }
 }
 
-/// Data of logons in their order, by the event's id: PowerShell's `Properties` have no names.
+/// The ordered data field names of logon events, by event ID. PowerShell's `Properties` are
+/// unnamed.
 const PROPERTIES: [(i64, &[&str]); 2] = [
     (
         4624,
@@ -106,8 +108,8 @@ const PROPERTIES: [(i64, &[&str]); 2] = [
     ),
 ];
 
-/// `Get-WinEvent | ConvertTo-Json`: `Id`, `LogName`, `MachineName`, and `Properties` as a list of
-/// objects with a `Value`.
+/// Normalizes the output of `Get-WinEvent | ConvertTo-Json`, which has `Id`, `LogName`,
+/// `MachineName`, and `Properties` as a list of objects with a `Value`.
 pub(super) fn of_powershell(flat: &mut Fields<'_>) {
     if json::has(flat, "EventID") || !json::has(flat, "LogName") {
         return;

@@ -1,17 +1,17 @@
-//! Windows events as XML, one a line: what `wevtutil` prints and forwarders send, and what Sysmon
-//! writes to the syslog of Linux. They become the members that a JSON export has.
+//! Windows events as one XML element per line, as written by `wevtutil`, forwarders and Sysmon for
+//! Linux. They are converted to the structure of a JSON export.
 
 use crate::error::{Error, shown};
 use crate::json::{Fields, JSON_MEMBERS, Json};
 use roxmltree::{Document, Node, ParsingOptions};
 use std::borrow::Cow;
 
-/// Whether a record is an event in XML.
+/// Returns whether `record` is an XML event.
 pub(crate) fn sniff(record: &[u8]) -> bool {
     record.starts_with(b"<Event>") || record.starts_with(b"<Event ")
 }
 
-/// The members of an event.
+/// Parses an XML event into JSON members.
 pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
     let limit = JSON_MEMBERS as u32;
     let options = ParsingOptions { nodes_limit: 3 * limit, ..ParsingOptions::default() };
@@ -21,7 +21,7 @@ pub(super) fn members(text: &str) -> Result<Fields<'static>, Error> {
         let inner = match part.tag_name().name() {
             "System" => elements(part).map(|node| (name(node), value(node))).collect(),
             "EventData" => vec![("Data".into(), data(part))],
-            // one element named after the event holds the fields
+            // The fields are inside one element named after the event.
             _ => elements(part).map(|node| (name(node), Json::Map(texts(node)))).collect(),
         };
         (name(part), Json::Map(inner))
@@ -41,12 +41,12 @@ fn text(node: Node<'_, '_>) -> Json<'static> {
     Json::Text(Cow::Owned(node.text().unwrap_or_default().to_owned()))
 }
 
-/// Elements that hold a text each.
+/// Returns the name and text of each child element.
 fn texts(node: Node<'_, '_>) -> Fields<'static> {
     elements(node).map(|inner| (name(inner), text(inner))).collect()
 }
 
-/// An element's text, with its attributes beside it.
+/// Returns an element's text together with its attributes.
 fn value(node: Node<'_, '_>) -> Json<'static> {
     let attributes = node.attributes().map(|attribute| {
         let value = Json::Text(Cow::Owned(attribute.value().to_owned()));
@@ -61,7 +61,7 @@ fn value(node: Node<'_, '_>) -> Json<'static> {
     Json::Map(members)
 }
 
-/// `<Data Name="Image">/usr/bin/id</Data>..`
+/// Converts `<Data Name="Image">/usr/bin/id</Data>` elements to a list.
 fn data(part: Node<'_, '_>) -> Json<'static> {
     let item = |node: Node<'_, '_>| match node.attribute("Name") {
         Some(name) => {

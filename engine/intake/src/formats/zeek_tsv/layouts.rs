@@ -1,7 +1,8 @@
 //! Matches rows to the headers that a shipper sent earlier.
 //!
-//! A shipper sends the lines of several Zeek logs in one stream, and each header only once. The
-//! latest header therefore says nothing about the next row, and the row's shape has to select one.
+//! A shipper interleaves the lines of several Zeek logs in one stream and sends each header only
+//! once. The latest header therefore need not describe the next row, so the row's shape selects the
+//! header.
 
 use super::{Declared, Header, apply, assumed_header, directive, row, sniff};
 use crate::error::Error;
@@ -12,11 +13,11 @@ use std::cmp::Reverse;
 use std::net::IpAddr;
 use std::sync::Arc;
 
-/// A Zeek installation writes up to some 60 kinds of log.
+/// The maximum number of headers per sender. A Zeek installation writes up to about 60 log types.
 const MAX_LAYOUTS: usize = 128;
 
-/// Cells of a row that may contradict their declared type. A damaged cell should not cost the row
-/// its header, and the rows of another log differ in more.
+/// The number of cells that may contradict their declared type. One damaged cell should not prevent
+/// a match, and rows of another log differ in more cells.
 const MAX_MISMATCHES: usize = 1;
 
 /// The distinct headers of one sender, oldest first.
@@ -74,7 +75,7 @@ impl Layouts {
             let rank = (Reverse(mismatches), !header.declared.assumed, matches);
             (mismatches <= MAX_MISMATCHES).then_some((rank, header))
         });
-        // Of equal ranks this is the last, that is the newest header.
+        // Ties go to the last, that is the newest, header.
         scored.max_by_key(|(rank, _)| *rank).map(|(_, header)| &**header)
     }
 }

@@ -1,4 +1,5 @@
-//! Any event: every body with every optional field there or not, odd names, extreme numbers.
+//! Proptest strategies for events: every body type, optional fields, unusual names and extreme
+//! numbers.
 
 use proptest::prelude::*;
 use threat::event::{
@@ -12,7 +13,7 @@ fn text() -> impl Strategy<Value = Text> {
         .prop_map(Text::from)
 }
 
-/// Logs write these where there is nothing, and intake makes nothing of them.
+/// Returns whether `text` is a placeholder that the parsers treat as absent.
 fn is_nothing(text: &Text) -> bool {
     matches!(text.trim(), "" | "-" | "(empty)")
 }
@@ -166,7 +167,7 @@ fn other() -> BoxedStrategy<Body> {
     prop_oneof![authentication, finding, file, oddity, Just(Body::Generic)].boxed()
 }
 
-/// Any event that intake could make.
+/// Generates any event that the parsers can produce.
 pub fn event() -> BoxedStrategy<Event> {
     let extra = proptest::collection::vec((text(), value()), 0..6).prop_map(|mut fields| {
         let mut seen = std::collections::BTreeSet::new();

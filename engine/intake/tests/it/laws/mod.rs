@@ -1,5 +1,5 @@
-//! Laws of intake: no bytes panic, counts always balance, chunking changes nothing, a checkpoint
-//! continues exactly, and what `emit` writes is read back to the same event.
+//! Decoder properties: no input panics, counts balance, chunking is irrelevant, checkpoints resume
+//! exactly, and `emit` round-trips.
 
 mod events;
 
@@ -10,7 +10,7 @@ use std::path::Path;
 use threat::event::{Position, RawRef};
 use threat::{Event, EventBatch, IntakeCounts, SourceId, codec};
 
-/// All golden inputs, one after the other: every format, valid and broken.
+/// Returns all golden inputs concatenated, which cover every format with valid and invalid records.
 fn corpus() -> Vec<u8> {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/golden");
     let mut paths: Vec<_> = std::fs::read_dir(folder).unwrap().map(|e| e.unwrap().path()).collect();
@@ -27,7 +27,7 @@ fn shown(batches: &[EventBatch]) -> String {
     format!("{batches:?}")
 }
 
-/// Decodes chunks of the lengths given, over and over; no batch is flushed before the end.
+/// Decodes `input` in chunks that cycle through `lengths`, without flushing before the end.
 fn run(mut decoder: Decoder, mut input: &[u8], lengths: &[usize]) -> (Vec<EventBatch>, Decoder) {
     let mut batches = Vec::new();
     for length in lengths.iter().cycle() {
@@ -64,7 +64,7 @@ fn account(decoder: &Decoder, length: usize) -> IntakeCounts {
     counts
 }
 
-/// Reads one emitted event back.
+/// Emits an event as OCSF and parses it back.
 fn back(event: &Event) -> Event {
     let line = emit(event).to_string();
     let mut decoder = Decoder::new(SourceId(0), Options::default());
@@ -82,7 +82,7 @@ fn without_place(mut event: Event) -> Event {
     event
 }
 
-/// Where, which byte, and whether it replaces, is added or goes away.
+/// Generates an edit: a position, a byte, and whether to replace, insert or delete.
 fn edit() -> impl Strategy<Value = (prop::sample::Index, u8, u8)> {
     (any::<prop::sample::Index>(), any::<u8>(), 0u8..3)
 }
@@ -276,8 +276,8 @@ fn a_broken_record_of_another_format_is_called_what_it_is() {
     assert_eq!(reasons(&format!("{login}what is this\n")), ["not a syslog line: no time"]);
 }
 
-/// Each of them made the whole table anew: a request of such lines took longer than its sender
-/// waits.
+/// If each header line rebuilt the column table, a request full of them would outlast its sender's
+/// timeout.
 #[test]
 fn many_header_lines_cost_no_more_than_their_length() {
     let names = vec!["a_name_of_a_column"; 1_000].join("\t");
@@ -291,7 +291,7 @@ fn many_header_lines_cost_no_more_than_their_length() {
     assert!(begun.elapsed().as_secs() < 10, "{:?}", begun.elapsed());
 }
 
-/// Text that is not there is no account: it would be another event once written and read.
+/// An empty user name would not survive an OCSF round trip.
 #[test]
 fn an_account_without_a_name_is_none() {
     let record = b"type=SYSCALL msg=audit(1797899545.207:9): arch=c000003e syscall=59 \

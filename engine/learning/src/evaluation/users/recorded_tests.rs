@@ -1,5 +1,5 @@
-//! Masquerades made of the clean commands of the public set, without any of its labels: of 35
-//! accounts ten are strangers to the model, and type in the others' later blocks.
+//! Builds masquerades from the clean commands of the public data set, without using its labels. Ten
+//! of the 35 accounts are withheld from the model and act as impostors in the others' later blocks.
 
 use super::*;
 use crate::evaluation::metrics::Summary;
@@ -12,7 +12,7 @@ const LEARNT: usize = 25;
 
 type Blocks = Vec<Vec<String>>;
 
-/// The 50 clean blocks of each account.
+/// Loads the 50 clean blocks of each account.
 #[expect(clippy::disallowed_methods, reason = "a public set is read by its test")]
 fn recorded() -> Option<Vec<Blocks>> {
     let read = |n| std::fs::read_to_string(format!("{COMMANDS}/user{n}.txt")).ok();
@@ -27,8 +27,9 @@ fn recorded() -> Option<Vec<Blocks>> {
     (!all.is_empty()).then_some(all)
 }
 
-/// What is said, and what is true, when a stranger types a run of blocks in each account: so many
-/// commands of each, the others being the owner's. Then which accounts those were.
+/// Inserts a run of impostor blocks into each account, where `run[i]` is the number of impostor
+/// commands in block `i` and the rest are the owner's. Returns the scores, the ground truth and the
+/// owner accounts.
 fn masquerades(all: &[Blocks], run: &[usize], seed: u64) -> (Judged, Vec<bool>, Vec<usize>) {
     let mut rng = Rng::new(seed);
     let mut strangers: Vec<usize> = (0..all.len()).collect();

@@ -2,11 +2,11 @@ use super::*;
 use crate::actions::Login;
 use crate::actions::tests::{Folder, converse, key, run, wrote};
 
-/// A copy of the machine's accounts with two more, which programs of a test see in the place of the
-/// real ones: each runs in a mount namespace of its own.
+/// A copy of the machine's `/etc` with two extra accounts. Test programs run in their own mount
+/// namespace and see the copy instead of the real accounts.
 struct Machine(Folder);
 
-/// What a program runs behind, with the folder as its first argument.
+/// Wrapper script that mounts the copy. Its first argument is the directory.
 const WITHIN: &str = r#"mount --bind "$0/etc" /etc && exec "$@""#;
 
 impl Machine {
@@ -34,7 +34,7 @@ impl Machine {
 
     fn perform(&self, request: &Request) -> Reply {
         let Request::Program { argv, input, .. } = request else { panic!("{request} is none") };
-        // Nothing is ever done to the real accounts.
+        // Never touch the real accounts.
         assert_eq!(argv[..6], self.argv(&[]));
         run(argv, input)
     }
@@ -54,7 +54,7 @@ impl Machine {
         converse(look, |request| self.perform(request)) == Next::Done(true)
     }
 
-    /// What the system keeps of an account.
+    /// Returns the account's shadow entry.
     fn entry(&self, account: &str) -> String {
         run(&self.argv(&["getent", "shadow", account]), "").text().to_owned()
     }
@@ -83,7 +83,7 @@ fn an_account_is_locked_until_all_who_locked_it_take_that_back() {
 fn a_lock_that_was_cut_off_is_finished_and_undone_to_what_was_before() {
     let Some(machine) = Machine::new() else { return };
     let before = machine.entry("anna");
-    // The file of the order is there, and the account is not locked yet.
+    // The owner file exists, but the account is not locked yet.
     assert_eq!(machine.lock("one", "anna"), Next::Done(()));
     assert_eq!(run(&machine.argv(&["usermod", "-U", "-e", "", "anna"]), "").refusal(), None);
     assert!(!machine.is_locked_by("one", "anna"));
@@ -112,7 +112,7 @@ fn another_machine_gets_the_same_arguments() {
     else {
         panic!("nothing is asked")
     };
-    // The shell there runs a program that shows what it was given.
+    // Make the remote shell print its arguments.
     let shown = run(&["sh".into(), "-c".into(), line.replacen("sh -c", "printf '%s\\0'", 1)], "");
     assert!(shown.text().ends_with("\0a; rm 'b'\0"), "{shown:?}");
     assert!(matches!(accounts.lock(&key("one"), "a", &[wrote("?")]), Next::Failed(_)));

@@ -1,7 +1,8 @@
-//! A network denied by two rules of a network ACL that have one number: inbound and outbound.
+//! Denies a network with an inbound and an outbound ACL rule that share one number.
 //!
-//! The note of a mark is that number and the network. An ACL has room for few rules, so orders for
-//! the same network share theirs. AWS gives a number away once: who has it inbound has won it.
+//! The owner tag's payload is that number and the network. An ACL holds few rules, so action
+//! requests for the same network share them. AWS assigns each number only once, so creating the
+//! inbound rule claims it.
 
 use super::mark::{self, Mark, Marks};
 use super::talk::{Call, Listing, Stop, Talk, each, text};
@@ -11,10 +12,10 @@ use serde_json::{Value, json};
 
 const ACLS: Listing = Listing("describe-network-acls", "NetworkAcls");
 
-/// What AWS calls all protocols.
+/// The AWS value for all protocols.
 const ALL: &str = "-1";
 
-/// Denies a network by one of these numbers, and gives the id of the ACL.
+/// Denies `network` with a rule number in the given range, and returns the ACL ID.
 pub(super) fn put(
     talk: &mut Talk<'_>,
     id: &str,
@@ -32,7 +33,7 @@ pub(super) fn put(
     Ok(id.to_owned())
 }
 
-/// Whether an order has a network denied.
+/// Returns whether the action request still denies `network`.
 pub(super) fn holds(talk: &mut Talk<'_>, network: IpNet) -> Result<bool, Stop> {
     let found = talk.list(ACLS, &mark::tagged(talk.key))?;
     Ok(found.iter().map(|one| Acl::read(one, network)).any(|acl| {
@@ -40,7 +41,7 @@ pub(super) fn holds(talk: &mut Talk<'_>, network: IpNet) -> Result<bool, Stop> {
     }))
 }
 
-/// Takes back the denial of an order.
+/// Undoes the denial of an action request.
 pub(super) fn lift(talk: &mut Talk<'_>, network: IpNet) -> Result<(), Stop> {
     let key = talk.key;
     talk.settle(ACLS, &mark::tagged(key), |found| {
@@ -48,7 +49,7 @@ pub(super) fn lift(talk: &mut Talk<'_>, network: IpNet) -> Result<(), Stop> {
     })
 }
 
-/// An ACL, as far as one network is concerned.
+/// The state of an ACL with respect to one network.
 struct Acl<'a> {
     marks: Marks<'a>,
     rules: &'a Value,
@@ -61,7 +62,7 @@ impl<'a> Acl<'a> {
         Self { marks, rules: &acl["Entries"], network }
     }
 
-    /// The field in which rules have networks of this version.
+    /// Returns the name of the CIDR field for the network's IP version.
     const fn field(&self) -> &'static str {
         match self.network {
             IpNet::V4(_) => "CidrBlock",
@@ -80,12 +81,12 @@ impl<'a> Acl<'a> {
         })
     }
 
-    /// Whether a number went to a rule that says something else.
+    /// Returns whether an unrelated rule has taken `number`.
     fn is_lost(&self, number: u16, egress: bool) -> bool {
         self.rule(number, egress).is_some() && !self.denies(number, egress)
     }
 
-    /// Whether no rule with a lower number allows any of the network's traffic.
+    /// Returns whether no lower-numbered rule allows any of the network's traffic.
     fn comes_first(&self, number: u16) -> bool {
         let meets = |other: IpNet| other.contains(&self.network) || self.network.contains(&other);
         !each(self.rules).any(|rule| {
@@ -99,7 +100,7 @@ impl<'a> Acl<'a> {
         self.marks.of(key).filter(|own| own.is_held).as_ref().and_then(number)
     }
 
-    /// The call that makes the next rule that is missing.
+    /// Returns the call that creates the next missing rule.
     fn creation(&self, number: u16) -> Option<Call> {
         let egress = [false, true].into_iter().find(|egress| !self.denies(number, *egress))?;
         let mut rule = self.naming(number, egress);
@@ -109,7 +110,7 @@ impl<'a> Acl<'a> {
         Some(Call("create-network-acl-entry", rule))
     }
 
-    /// The call that deletes the next rule that is there.
+    /// Returns the call that deletes the next existing rule.
     fn deletion(&self, number: u16) -> Option<Call> {
         let egress = [true, false].into_iter().find(|egress| self.denies(number, *egress))?;
         Some(Call("delete-network-acl-entry", self.naming(number, egress)))
@@ -123,7 +124,7 @@ impl<'a> Acl<'a> {
         self.comes_first(number) && !self.is_lost(number, false) && !self.is_lost(number, true)
     }
 
-    /// The number that other orders deny the network by, or a free one.
+    /// Returns the number that other action requests use for the network, or else a free one.
     fn choose(&self, key: &Key, [first, last]: [u16; 2]) -> Option<u16> {
         let ending = format!(" {}", self.network);
         let same = self.marks.all.iter().filter(|mark| mark.note.ends_with(&ending));
@@ -133,17 +134,17 @@ impl<'a> Acl<'a> {
                     && self.marks.all.iter().all(|mark| number(mark) != Some(*n))
             };
             let free = (first..=last).take_while(|n| self.comes_first(*n)).filter(is_free);
-            // Drawn by the key, so that orders at the same moment seldom want the same.
+            // Hash with the key so that concurrent requests rarely pick the same number.
             free.min_by_key(|n| Key::of(&[key.as_str(), &n.to_string()]))
         })
     }
 
-    /// The next call of an order that denies, unless it is done.
+    /// Returns the next call needed to deny the network, or `None` if it is denied.
     fn denying(&self, key: &Key, numbers: [u16; 2]) -> Result<Option<Call>, String> {
         let (id, network, [first, last]) = (self.marks.id, self.network, numbers);
         match self.held(key) {
             Some(number) if self.is_usable(number) => return Ok(self.creation(number)),
-            // With another number, the rule that is there would be nobody's.
+            // Switching to another number would orphan the existing rule.
             Some(number) if self.deletion(number).is_some() => {
                 return Err(format!("another rule of {id} has come in the way of rule {number}"));
             }
@@ -156,7 +157,7 @@ impl<'a> Acl<'a> {
         Ok(Some(self.marks.write(&[Mark { key: key.as_str(), is_held: true, note }])))
     }
 
-    /// The next call of an order that is undone.
+    /// Returns the next call needed to undo an action request.
     fn leaving(&self, key: &Key) -> Result<Call, String> {
         let own = self.marks.found(key)?;
         let number = number(&own).ok_or_else(|| self.marks.damaged(key))?;
@@ -165,7 +166,8 @@ impl<'a> Acl<'a> {
         }
         let change = match self.marks.all.iter().any(|mark| mark.is_held && mark.note == own.note) {
             false => self.deletion(number),
-            // Another order may have come just before a rule went, and rely on it.
+            // Another request may have joined just before a rule was deleted, and depends on that
+            // rule.
             true if self.deletion(number).is_some() && self.is_usable(number) => {
                 self.creation(number)
             }

@@ -1,4 +1,4 @@
-//! Which instance a playbook means, and whether the site protects it by any of its names.
+//! Resolves a host to an EC2 instance and checks all of its names against the safety policy.
 
 use super::talk::{Listing, Stop, Talk, each, passing, text};
 use crate::safety::{Policy, Refusal, Touch};
@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 
 const INSTANCES: Listing = Listing("describe-instances", "Reservations");
 
-/// Fields that have a name or an address, at whatever depth of an instance or an interface.
+/// Fields that hold a name or address, at any depth of an instance or interface description.
 const NAMES: [&str; 7] = [
     "InstanceId",
     "PrivateDnsName",
@@ -18,13 +18,13 @@ const NAMES: [&str; 7] = [
     "Ipv6Address",
 ];
 
-/// Whether a text is an id of AWS that begins so.
+/// Returns whether `text` is an AWS resource ID with the given prefix.
 pub(in crate::actions) fn is_id(kind: &str, text: &str) -> bool {
     let is_hex = |rest: &str| rest.len() >= 8 && rest.bytes().all(|b| b.is_ascii_hexdigit());
     text.strip_prefix(kind).is_some_and(is_hex)
 }
 
-/// The filter that finds a host. EC2 names hosts after their id or their address.
+/// Returns the EC2 filter for `host`. EC2 host names are derived from the instance ID or address.
 fn filter(host: &str) -> (&'static str, String) {
     let label = host.split('.').next().unwrap_or_default();
     let address = label.strip_prefix("ip-").map_or(host.to_owned(), |a| a.replace('-', "."));
@@ -33,12 +33,13 @@ fn filter(host: &str) -> (&'static str, String) {
     } else if address.parse::<Ipv4Addr>().is_ok() {
         ("private-ip-address", address)
     } else {
-        // The safety policy takes nothing with a wildcard for a name.
+        // The safety policy rejects names that contain wildcards.
         ("tag:Name", host.to_owned())
     }
 }
 
-/// The id of the one instance of a VPC that is this host, if it may be cut off.
+/// Returns the ID of the instance in `vpc` that matches `host`. Fails unless exactly one matches
+/// and the policy permits isolating it.
 pub(super) fn find(
     talk: &mut Talk<'_>,
     vpc: &str,
@@ -56,16 +57,16 @@ pub(super) fn find(
     Ok(text(&instance["InstanceId"]).to_owned())
 }
 
-/// Refuses what has a protected name or address anywhere.
+/// Rejects a resource description that contains any protected name or address.
 pub(super) fn check(described: &Value, policy: &Policy) -> Result<(), String> {
     let tag = (described["Key"] == "Name").then_some("Value");
     for name in NAMES.into_iter().chain(tag).filter_map(|field| described[field].as_str()) {
-        // A tag may be any text, and then is on no list.
+        // A tag can be arbitrary text, so ignore violations other than protection.
         if let Err(refusal @ Refusal::Protected { .. }) = policy.check(&Touch::Host(name.into())) {
             return Err(refusal.to_string());
         }
     }
-    // Containers have their addresses from networks that are handed to an interface.
+    // Containers get their addresses from prefixes delegated to an interface.
     for field in ["Ipv4Prefix", "Ipv6Prefix"] {
         if let Ok(network) = text(&described[field]).parse() {
             policy.check_listed(network).map_err(|refusal| refusal.to_string())?;

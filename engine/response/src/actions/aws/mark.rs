@@ -1,41 +1,41 @@
-//! The tags by which orders own a change: `watchfire:KEY` is `held NOTE` or `left NOTE`.
+//! Ownership tags for VPC changes: `watchfire:KEY` has the value `held PAYLOAD` or `left PAYLOAD`.
 //!
-//! An order that is undone says `left` before it looks who else holds the change. So of two that
-//! are undone at once, one at least sees that it is the last.
+//! An undo writes `left` before it checks for other owners. If two undos run concurrently, at least
+//! one therefore sees that it is the last.
 
 use super::talk::{Call, each, passing, text};
 use crate::order::Key;
 use serde_json::{Value, json};
 
-/// What the names of these tags begin with.
+/// Prefix of the tag names.
 const PREFIX: &str = "watchfire:";
 
-/// Bytes of a note: the 256 that AWS lets a tag have, less the word before it.
+/// Maximum payload length: the AWS limit of 256 minus the state word.
 pub(super) const NOTE_BYTES: usize = 251;
 
 #[derive(Clone, Copy)]
 pub(super) struct Mark<'a> {
-    /// The key of the order.
+    /// The action key.
     pub key: &'a str,
-    /// Whether the order still wants the change.
+    /// Whether the action request still requires the change.
     pub is_held: bool,
-    /// What it takes to undo it.
+    /// The data needed to undo the change.
     pub note: &'a str,
 }
 
-/// The name of an order's tag.
+/// Returns the tag name for an action key.
 fn name(key: &str) -> String {
     format!("{PREFIX}{key}")
 }
 
-/// The parameters that list what has an order's tag.
+/// Returns the parameters that list resources tagged with `key`.
 pub(super) fn tagged(key: &Key) -> Value {
     passing(&[("tag-key", &name(key.as_str()))])
 }
 
-/// The marks on one interface or ACL.
+/// The owner tags on one interface or ACL.
 pub(super) struct Marks<'a> {
-    /// Its id.
+    /// The resource ID.
     pub id: &'a str,
     pub all: Vec<Mark<'a>>,
 }
@@ -48,7 +48,7 @@ impl<'a> Marks<'a> {
             matches!(word, "held" | "left").then_some(Mark { key, is_held: word == "held", note })
         };
         let mut all: Vec<_> = each(tags).filter_map(mark).collect();
-        // AWS lists in any order, and the same state has to give the same call.
+        // AWS lists tags in any order, but equal states must produce equal calls.
         all.sort_by_key(|mark| mark.key);
         Self { id: text(id), all }
     }
@@ -57,7 +57,8 @@ impl<'a> Marks<'a> {
         self.all.iter().copied().find(|mark| mark.key == key.as_str())
     }
 
-    /// The mark of an order on something that was found by its tag.
+    /// Returns the tag for `key` on a resource that was listed by that tag. Fails if the tag is
+    /// malformed.
     pub(super) fn found(&self, key: &Key) -> Result<Mark<'a>, String> {
         self.of(key).ok_or_else(|| self.damaged(key))
     }

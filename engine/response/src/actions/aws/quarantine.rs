@@ -1,6 +1,7 @@
-//! Quarantine: each interface of an instance has one security group, which lets nothing out.
+//! Quarantines an instance by giving each of its interfaces a single security group with no
+//! outbound rules.
 //!
-//! The note of a mark is that group, followed by those that the interface gets back.
+//! The owner tag's payload is that group, followed by the groups to restore.
 
 use super::instance;
 use super::mark::{self, Mark, Marks, NOTE_BYTES};
@@ -12,10 +13,10 @@ use serde_json::{Value, json};
 const GROUPS: Listing = Listing("describe-security-groups", "SecurityGroups");
 const INTERFACES: Listing = Listing("describe-network-interfaces", "NetworkInterfaces");
 
-/// The filter for the interfaces of an instance.
+/// The filter that selects the interfaces of an instance.
 const ATTACHED: &str = "attachment.instance-id";
 
-/// Puts an instance in quarantine, and gives its id.
+/// Quarantines an instance and returns its ID.
 pub(super) fn put(
     talk: &mut Talk<'_>,
     host: &str,
@@ -23,7 +24,7 @@ pub(super) fn put(
     policy: &Policy,
 ) -> Result<String, Stop> {
     let vpc = vpc_of_closed(talk, group)?;
-    // A name may have passed to another instance since the order was begun.
+    // The name may have moved to another instance since the first attempt.
     let begun = marked_instance(talk)?;
     let id = instance::find(talk, &vpc, begun.as_deref().unwrap_or(host), policy)?;
     let key = talk.key;
@@ -33,7 +34,8 @@ pub(super) fn put(
         }
         found.iter().try_for_each(|interface| instance::check(interface, policy))?;
         let all = Interface::all(found);
-        // All are marked before any is cut off: what refuses one then has disturbed none.
+        // Tag every interface before isolating any, so that a failure on one leaves all of them
+        // connected.
         for interface in &all {
             if let Some(call) = interface.marking(key, group)? {
                 return Ok(Some(call));
@@ -44,7 +46,7 @@ pub(super) fn put(
     Ok(id)
 }
 
-/// Whether an order has all interfaces of its instance in quarantine.
+/// Returns whether the action request has all interfaces of its instance quarantined.
 pub(super) fn holds(talk: &mut Talk<'_>, group: &str) -> Result<bool, Stop> {
     let Some(id) = marked_instance(talk)? else { return Ok(false) };
     let found = talk.list(INTERFACES, &passing(&[(ATTACHED, &id)]))?;
@@ -53,7 +55,7 @@ pub(super) fn holds(talk: &mut Talk<'_>, group: &str) -> Result<bool, Stop> {
     }))
 }
 
-/// Takes back the quarantine of an order, also from interfaces that were detached since.
+/// Undoes the quarantine of an action request, including on interfaces that have been detached.
 pub(super) fn lift(talk: &mut Talk<'_>) -> Result<(), Stop> {
     let key = talk.key;
     talk.settle(INTERFACES, &mark::tagged(key), |found| {
@@ -66,7 +68,8 @@ fn marked_instance(talk: &mut Talk<'_>) -> Result<Option<String>, Stop> {
     Ok(found.iter().find_map(|one| one["Attachment"]["InstanceId"].as_str()).map(String::from))
 }
 
-/// The VPC of a group, if the group is a quarantine. It may let investigators in.
+/// Checks that a group is a valid quarantine group and returns its VPC. The group may admit
+/// investigators.
 fn vpc_of_closed(talk: &mut Talk<'_>, id: &str) -> Result<String, Stop> {
     let found = talk.list(GROUPS, &passing(&[("group-id", id)]))?;
     let group = found.first().ok_or_else(|| format!("there is no security group {id}"))?;
@@ -85,7 +88,7 @@ fn vpc_of_closed(talk: &mut Talk<'_>, id: &str) -> Result<String, Stop> {
 
 struct Interface<'a> {
     marks: Marks<'a>,
-    /// Its security groups, sorted.
+    /// Security group IDs, sorted.
     groups: Vec<&'a str>,
 }
 
@@ -100,13 +103,14 @@ impl<'a> Interface<'a> {
         all
     }
 
-    /// The call that gives it these groups, unless it has them.
+    /// Returns the call that assigns `groups`, or `None` if they are already assigned.
     fn having(&self, groups: &[&str]) -> Option<Call> {
         let values = json!({ "NetworkInterfaceId": self.marks.id, "Groups": groups });
         (self.groups != groups).then_some(Call("modify-network-interface-attribute", values))
     }
 
-    /// Its groups without the quarantine of a mark. What people have given it since stays.
+    /// Returns the groups to restore when lifting the quarantine. Groups added manually in the
+    /// meantime are preserved.
     fn freed(&self, mark: Option<Mark<'a>>) -> Vec<&'a str> {
         match mark.and_then(|mark| mark.note.split_once(' ')) {
             Some((group, former)) if self.groups.contains(&group) => {
@@ -117,7 +121,7 @@ impl<'a> Interface<'a> {
         }
     }
 
-    /// The call that makes an order an owner, unless it is one.
+    /// Returns the call that registers `key` as an owner, or `None` if it already is one.
     fn marking(&self, key: &Key, group: &str) -> Result<Option<Call>, String> {
         let Marks { id, all } = &self.marks;
         if all.iter().any(|mark| mark.note.split(' ').next() != Some(group)) {
@@ -131,14 +135,14 @@ impl<'a> Interface<'a> {
         if own.is_some_and(|own| own.is_held && own.note == note) {
             return Ok(None);
         }
-        // Any owner may be the last, so all learn of groups that people have changed since.
+        // Any owner may be undone last, so update all their tags with manual group changes.
         let stale = all.iter().filter(|mark| mark.key != key.as_str() && mark.note != note);
         let mut marks: Vec<_> = stale.map(|mark| Mark { note, ..*mark }).collect();
         marks.push(Mark { key: key.as_str(), is_held: true, note });
         Ok(Some(self.marks.write(&marks)))
     }
 
-    /// The next call of an order that is undone.
+    /// Returns the next call needed to undo an action request.
     fn leaving(&self, key: &Key) -> Result<Call, String> {
         let own = self.marks.found(key)?;
         let (group, former) = own.note.split_once(' ').ok_or_else(|| self.marks.damaged(key))?;
@@ -147,7 +151,8 @@ impl<'a> Interface<'a> {
         }
         let change = match self.marks.all.iter().any(|mark| mark.is_held) {
             false => self.having(&self.freed(Some(own))),
-            // Another order came just before the groups were given back, and relies on it.
+            // Another request joined just before the groups were restored, and depends on the
+            // quarantine.
             true if self.groups.join(" ") == former => self.having(&[group]),
             true => None,
         };

@@ -1,30 +1,32 @@
-//! A conversation with EC2 that has several changes, each of which is read back before the next.
+//! A sequence of EC2 calls in which each change is verified before the next one.
 //!
-//! It is led from its beginning whenever a reply has come, and stops at the first call without one.
+//! The sequence is replayed from the start after every reply, and stops at the first call that has
+//! no reply yet.
 
 use super::Aws;
 use crate::actions::{Next, Reply, Request};
 use crate::order::Key;
 use serde_json::{Value, json};
 
-/// Changes after which others are taken to work against it: an interface takes three.
+/// Number of changes after which another party is assumed to be reverting them. One interface needs
+/// three.
 const CHANGES: usize = 240;
 
-/// Seconds between looks for a change that does not show: EC2 is consistent only after a while.
+/// Backoff in seconds while a change is not yet visible. EC2 is eventually consistent.
 const PAUSES: [&str; 4] = ["1", "2", "4", "8"];
 
-/// Why a conversation does not go on.
+/// The reason that a session cannot continue.
 pub(super) enum Stop {
-    /// It needs a reply.
+    /// A reply to this request is needed.
     Ask(Box<Request>),
-    /// What was wanted last is not done, and will not be.
+    /// The last operation failed and will not take effect.
     Failed(String),
-    /// What was wanted last may be done.
+    /// The last operation may have taken effect.
     Unknown(String),
 }
 
 impl Stop {
-    /// The same where a failure leaves open how things are.
+    /// Converts a failure to an unknown outcome, for reads that leave the state undetermined.
     pub(super) fn unsure(self) -> Self {
         match self {
             Self::Failed(why) => Self::Unknown(format!("it cannot be read back: {why}")),
@@ -48,11 +50,11 @@ pub(super) fn next<T>(result: Result<T, Stop>) -> Next<T> {
     }
 }
 
-/// An operation of EC2 with its parameters.
+/// An EC2 operation and its parameters.
 #[derive(PartialEq)]
 pub(super) struct Call(pub &'static str, pub Value);
 
-/// An operation that lists things, and the field of its answer that has them.
+/// A describe operation and the response field that holds its results.
 #[derive(Clone, Copy)]
 pub(super) struct Listing(pub &'static str, pub &'static str);
 
@@ -68,12 +70,12 @@ impl<'a> Talk<'a> {
         Self { aws, key, replies, has_changed: false }
     }
 
-    /// Whether a change was sent.
+    /// Returns whether a mutating request was sent.
     pub(super) const fn has_changed(&self) -> bool {
         self.has_changed
     }
 
-    /// The replies that came after its end.
+    /// Returns the replies that have not been consumed.
     pub(super) const fn rest(&self) -> &'a [Reply] {
         self.replies
     }
@@ -87,13 +89,14 @@ impl<'a> Talk<'a> {
         let mut argv = self.aws.program.clone();
         argv.push(format!("--region={}", self.aws.region));
         argv.extend(self.aws.endpoint.iter().map(|url| format!("--endpoint-url={url}")));
-        // Within JSON no value is an option, a shorthand or a `file://` that the program reads.
+        // Passing values as JSON stops the CLI from reading them as options, shorthand or `file://`
+        // references.
         argv.extend(["--output=json", "ec2", operation, "--cli-input-json"].map(String::from));
         argv.push(values.to_string());
         self.run(argv, changes)
     }
 
-    /// What is listed for these parameters.
+    /// Returns the resources that match `params`.
     pub(super) fn list(
         &mut self,
         Listing(operation, field): Listing,
@@ -109,7 +112,7 @@ impl<'a> Talk<'a> {
         found.ok_or_else(|| format!("the answer to {operation} has no {field}").into())
     }
 
-    /// Looks and changes by turns, until no change is `wanted` any more.
+    /// Alternates between reading and changing until `next_change` returns `None`.
     pub(super) fn settle(
         &mut self,
         listing: Listing,
@@ -126,7 +129,8 @@ impl<'a> Talk<'a> {
             self.has_changed = true;
             let mut pauses = PAUSES.into_iter();
             loop {
-                // Also after a refusal: the program repeats requests, and others act, too.
+                // Read back even after an error, because the CLI retries requests and other parties
+                // also make changes.
                 next = wanted(&self.list(listing, which).map_err(Stop::unsure)?)?;
                 if next.as_ref() != Some(&change) {
                     break;
@@ -145,25 +149,26 @@ impl<'a> Talk<'a> {
     }
 }
 
-/// The parameters that list what passes all filters.
+/// Returns the parameters that select resources matching all `filters`.
 pub(super) fn passing(filters: &[(&str, &str)]) -> Value {
     let filters = filters.iter().map(|(name, is)| json!({ "Name": name, "Values": [is] }));
     json!({ "Filters": filters.collect::<Value>() })
 }
 
-/// Whether AWS itself said no. After a broken connection or a fault of its own it may yet do it.
+/// Returns whether AWS definitively rejected the request. After a connection or server error, it
+/// may still take effect.
 fn is_final(why: &str) -> bool {
     let faults = ["Internal", "Server", "ServiceUnavailable", "Unavailable", "5"];
     let code = why.split_once("An error occurred (").map(|(_, code)| code);
     code.is_some_and(|code| !faults.iter().any(|fault| code.starts_with(fault)))
 }
 
-/// What a list of an answer has; nothing if it is left out.
+/// Iterates over a JSON array, treating a missing one as empty.
 pub(super) fn each(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
 }
 
-/// A text of an answer; an empty one if it is left out.
+/// Returns a JSON string, treating a missing one as empty.
 pub(super) fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }

@@ -4,7 +4,7 @@ use std::process::{Child, Command, Stdio};
 
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
 
-/// A CrowdSec that speaks to nobody, on the loopback of a namespace of its own.
+/// An offline CrowdSec server on the loopback interface of its own network namespace.
 struct Server {
     child: Child,
     namespace: Namespace,
@@ -38,7 +38,7 @@ impl Server {
         Some(server)
     }
 
-    /// Sends a request from within the namespace.
+    /// Sends a request from inside the namespace.
     fn perform(&self, request: &Request) -> Reply {
         let Request::Http { method, url, headers, body, .. } = request else { panic!("{request}") };
         let mut argv = vec!["curl", "-sS", "-X", method, "-w", "\n%{http_code}", "-d", "@-", url];
@@ -103,7 +103,7 @@ fn crowdsec_denies_until_all_who_wanted_it_take_that_back() {
     }
 }
 
-/// A server that answers without doing anything, or with what it has.
+/// Mocks a server that acknowledges changes without applying them and always lists `alerts`.
 fn answers(request: &Request, alerts: &str) -> Reply {
     let Request::Http { url, .. } = request else { panic!("{request}") };
     let body = match url.rsplit('/').next() {
@@ -119,7 +119,7 @@ fn success_that_cannot_be_read_back_is_none() {
     let network = "203.0.113.7/32".parse().unwrap();
     let put = |replies: &[Reply]| crowdsec().put(&key("one"), network, (600, NOW), replies);
     assert!(matches!(converse(put, |request| answers(request, "null")), Next::Failed(_)));
-    // What has ended is still listed.
+    // Expired decisions are still listed.
     let ended =
         r#"[{"decisions":[{"origin":"watchfire","value":"203.0.113.7","duration":"-1s"}]}]"#;
     assert!(matches!(converse(put, |request| answers(request, ended)), Next::Failed(_)));

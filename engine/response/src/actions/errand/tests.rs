@@ -5,7 +5,7 @@ use serde_json::json;
 
 const NOW: Timestamp = Timestamp::from_micros(1_798_000_000_000_000);
 
-/// A site whose firewalls are those of two namespaces.
+/// Builds a site with a firewall in each of two namespaces.
 fn site(edge: &Namespace, core: &Namespace) -> Site {
     let nftables =
         |namespace: &Namespace| json!({ "type": "nftables", "program": namespace.argv(&["nft"]) });
@@ -33,7 +33,7 @@ fn deny(word: &str) -> Order {
     }
 }
 
-/// Leads an errand to its end.
+/// Drives an execution to completion.
 fn lead(
     mut errand: Errand,
     site: &Site,
@@ -62,7 +62,7 @@ fn undo(site: &Site, word: &str, effects: Vec<Effect>) -> Errand {
 fn an_order_is_done_by_all_and_undone_by_all() {
     let (Some(edge), Some(core)) = (Namespace::with("nft"), Namespace::with("nft")) else { return };
     let (site, mut budget) = (site(&edge, &core), Budget::default());
-    // Both namespaces run what their own arguments say.
+    // Route each request to the namespace named in its arguments.
     let perform = |request: &Request| match request.to_string().contains(&edge.argv(&[])[3]) {
         true => edge.perform(request),
         false => core.perform(request),
@@ -113,7 +113,7 @@ fn an_order_is_done_once_whatever_is_lost_and_whoever_goes_on() {
         true => edge.perform(request),
         false => core.perform(request),
     };
-    // An order has six requests: two looks and a change for each of two firewalls.
+    // An execution makes six requests: two reads and one change for each of two firewalls.
     for ends in 0..6 {
         for was_sent in [true, false] {
             let word = format!("{ends} {was_sent}");
@@ -129,7 +129,7 @@ fn an_order_is_done_once_whatever_is_lost_and_whoever_goes_on() {
             if was_sent {
                 perform(&request);
             }
-            // Whoever was at it is gone here, and another begins anew.
+            // Abandon the execution here and retry from the start.
             let again = begin(&site, &word, Manner::Again);
             let Step::Done(effects) = lead(again, &site, &mut budget, perform) else { panic!() };
             assert_eq!(effects.len(), 2);

@@ -96,7 +96,7 @@ fn requests_have_what_the_playbook_says_and_a_key_if_they_change_something() {
     let headers: Vec<_> = made.headers.iter().map(|(n, v)| (n.as_str(), v.as_str())).collect();
     assert_eq!(headers, expected);
     assert_eq!(made.body, br#"{"account":"$(touch x)"}"#);
-    // What is shown has no secret in it.
+    // The debug output contains no secrets.
     assert_eq!(format!("{:?}", made.request()), "POST https://a.example/…");
     http.headers.insert("X-B".into(), vec!["1\r\nHost: b".into()]);
     assert!(Call::new(&http, &server, &key("one"), "application/json").is_err());

@@ -1,4 +1,4 @@
-//! A change of the table as one transaction.
+//! Builds the transaction for one change to the table.
 
 use super::table::{NAME, OWNERS, Owner, TURN, Table, address_of, place};
 use crate::actions::traffic::Ruling;
@@ -6,18 +6,18 @@ use crate::order::Key;
 use serde_json::{Value, json};
 use std::sync::LazyLock;
 
-/// Where packets are looked at: as they arrive, also those that are only passed on, and as this
-/// machine sends its own. Before connections are tracked, so that open ones are cut, too.
+/// The chains and their hooks, covering incoming, forwarded and locally generated packets. They run
+/// before connection tracking, so established connections are cut too.
 const CHAINS: [(&str, &str); 2] = [("arriving", "prerouting"), ("leaving", "output")];
 
-/// The place in a hook that comes before the tracking of connections.
+/// A hook priority that precedes connection tracking.
 const PRIORITY: i32 = -300;
 
-/// The sets that rules look up, with the type of their elements, for each verdict.
+/// The lookup sets created for each verdict, with their element types and flags.
 const SETS: [(&str, &[&str], &[&str]); 5] = [
     ("addresses4", &["ipv4_addr"], &["timeout"]),
     ("addresses6", &["ipv6_addr"], &["timeout"]),
-    // An address inside of a listed network would be refused, so these are sets of their own.
+    // An interval set rejects an address inside a listed network, so networks have separate sets.
     ("networks4", &["ipv4_addr"], &["timeout", "interval"]),
     ("networks6", &["ipv6_addr"], &["timeout", "interval"]),
     (
@@ -27,20 +27,19 @@ const SETS: [(&str, &[&str], &[&str]); 5] = [
     ),
 ];
 
-/// The sets of a verdict, and what becomes of the traffic in them. The first that has it decides.
+/// The set prefix and the verdict for matching traffic. The first match wins.
 const VERDICTS: [(&str, &str); 2] = [("allowed", "accept"), ("denied", "drop")];
 
-/// What is to be different.
+/// A change to the owners of one rule.
 pub(super) struct Change<'a> {
-    /// The ruling that it is about.
     pub ruling: &'a Ruling,
-    /// Orders that have it in force no longer.
+    /// Owners to remove.
     pub removed: Vec<&'a Owner>,
-    /// An order that has it in force from now on, and for how many seconds.
+    /// The owner to add, with its timeout in seconds.
     pub added: Option<(&'a Key, u32)>,
 }
 
-/// The input of `nft -j -f -`, which does all of it or nothing.
+/// Returns the input for `nft -j -f -`, which applies it atomically.
 pub(super) fn text(seen: &Table, change: &Change<'_>) -> String {
     let mut all = Vec::new();
     for owner in &change.removed {
@@ -63,7 +62,8 @@ pub(super) fn text(seen: &Table, change: &Change<'_>) -> String {
     format!(r#"{{"nftables":[{}]}}"#, texts.collect::<Vec<_>>().join(","))
 }
 
-/// Takes the next turn, which fails if another change took it. The first makes the table.
+/// Increments the generation, which fails if a concurrent change did so first. The first change
+/// creates the table.
 fn turn(seen: &Table) -> Vec<Value> {
     let number = |number: u64| element_of(TURN, json!([number]));
     let Some(turn) = seen.turn else {
@@ -77,12 +77,12 @@ fn turn(seen: &Table) -> Vec<Value> {
     vec![json!({ "delete": number(turn) }), json!({ "add": number(next) })]
 }
 
-/// The sets, chains and rules as text. Rules are written anew each time: what was changed is right
-/// again.
+/// The sets, chains and rules as JSON text. Every transaction rewrites the rules, which repairs
+/// external changes.
 static FRAME: LazyLock<String> =
     LazyLock::new(|| frame().iter().map(Value::to_string).collect::<Vec<_>>().join(","));
 
-/// How many rules there are.
+/// The expected number of rules.
 pub(super) static RULES: LazyLock<usize> = LazyLock::new(|| rules().len());
 
 fn frame() -> Vec<Value> {
@@ -104,7 +104,7 @@ fn frame() -> Vec<Value> {
     all
 }
 
-/// A field of a packet's header.
+/// Returns the expression for a packet header field.
 fn field(protocol: &str, name: &str) -> Value {
     json!({ "payload": { "protocol": protocol, "field": name } })
 }
@@ -139,7 +139,7 @@ fn rules() -> Vec<Value> {
     all
 }
 
-/// An object of our table with its name.
+/// Adds the family, table and name to an object.
 fn named(name: &str, mut object: Value) -> Value {
     object["family"] = json!("inet");
     object["table"] = json!(NAME);
@@ -159,8 +159,8 @@ fn element(set: &str, value: &Value, seconds: u32, comment: Option<&str>) -> Val
     json!({ "add": element_of(set, json!([{ "elem": element }])) })
 }
 
-/// Takes an element out that may have lapsed by now: to delete what is not there would undo the
-/// whole transaction, so it is added before.
+/// Deletes an element that may have expired. Deleting a missing element would abort the
+/// transaction, so it is added first.
 fn without(set: &str, value: &Value) -> [Value; 2] {
     let element = element_of(set, json!([value]));
     [json!({ "add": element }), json!({ "delete": element })]

@@ -1,4 +1,4 @@
-//! The table as it is read, and where in it traffic stands.
+//! Parses the table listing and maps traffic to set elements.
 
 use crate::actions::Reply;
 use crate::actions::traffic::{Connection, Ruling, Traffic, Verdict, net};
@@ -7,51 +7,51 @@ use ipnet::{IpNet, Ipv4Net};
 use serde_json::{Value, json};
 use std::net::Ipv6Addr;
 
-/// The name of our table, of the family `inet`.
+/// Name of Watchfire's table in the `inet` family.
 pub(super) const NAME: &str = "watchfire";
 
-/// The set that has the number of the last change.
+/// The set that holds the generation number.
 pub(super) const TURN: &str = "turn";
 
-/// The set of orders. A key has as many bits as an address of IPv6, and is written as one.
+/// The set of owners. An action key has 128 bits and is stored as an IPv6 address.
 pub(super) const OWNERS: &str = "owners";
 
-/// How the line begins in which `nft` says that a table is not there. That `nft` itself is not
-/// there is said with the same words, but not by it.
+/// Prefix of the error that `nft` prints for a missing table. A missing `nft` binary produces the
+/// same words without this prefix.
 const ABSENT: &str = "Error: No such file or directory";
 
-/// What is in force.
+/// The current state of the table.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub(super) struct Table {
-    /// The number of the last change; none before the first.
+    /// Number of the last change, or `None` before the first.
     pub turn: Option<u64>,
-    /// One for each order.
+    /// One entry per action request.
     owners: Vec<Owner>,
-    /// What rules look up: the name of the set, the element and its seconds.
+    /// The lookup elements, as set name, value and seconds remaining.
     elements: Vec<(String, Value, u32)>,
-    /// How many rules there are.
+    /// Number of rules.
     rules: usize,
 }
 
-/// An order that has something in force.
+/// An action request with an active rule.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Owner {
-    /// Its key as an address.
+    /// The action key, encoded as an address.
     pub address: Ipv6Addr,
-    /// Its ruling in words.
+    /// The rule in its display format.
     pub ruling: String,
-    /// After how many seconds it lapses.
+    /// Seconds until expiry.
     pub seconds: u32,
 }
 
-/// A key as an address of IPv6.
+/// Encodes an action key as an IPv6 address.
 pub(super) fn address_of(key: &Key) -> Ipv6Addr {
-    // A key is 32 hexadecimal digits; another text would be an order that nobody gave.
+    // Every real key is 32 hex digits, so the fallback matches no action request.
     u128::from_str_radix(key.as_str(), 16).map_or(Ipv6Addr::UNSPECIFIED, Ipv6Addr::from_bits)
 }
 
 impl Table {
-    /// What a listing in JSON says.
+    /// Parses a JSON listing.
     pub fn read(reply: &Reply) -> Result<Self, String> {
         match (reply, reply.refusal()) {
             (Reply::Exit { errors, .. }, Some(_))
@@ -93,7 +93,7 @@ impl Table {
         }
     }
 
-    /// The orders that have a ruling in force: that of a key, or all.
+    /// Returns the owners of `rule`, restricted to `key` if it is given.
     pub fn owners_of(&self, ruling: &Ruling, key: Option<&Key>) -> Vec<&Owner> {
         let (text, address) = (ruling.to_string(), key.map(address_of));
         let is = |owner: &&Owner| {
@@ -102,15 +102,15 @@ impl Table {
         self.owners.iter().filter(is).collect()
     }
 
-    /// For how many seconds rules still look up what a ruling is about.
+    /// Returns the seconds remaining on the lookup element for `rule`.
     pub fn seconds_of(&self, ruling: &Ruling) -> Option<u32> {
         let (set, element) = place(ruling);
         let is = |(name, value, _): &&(String, Value, u32)| *name == set && *value == element;
         self.elements.iter().find(is).map(|(_, _, seconds)| *seconds)
     }
 
-    /// For how many seconds the ruling of an order is in force: it is known for the order, and
-    /// rules look it up.
+    /// Returns the seconds remaining if `key` owns `rule`, its lookup element exists and the chains
+    /// are intact.
     pub fn in_force(&self, key: &Key, ruling: &Ruling) -> Option<u32> {
         let owner = self.owners_of(ruling, Some(key)).first()?.seconds;
         let is_whole = self.rules == *super::batch::RULES;
@@ -118,7 +118,7 @@ impl Table {
     }
 }
 
-/// The set and the element that stand for what a ruling is about, as `nft` lists them.
+/// Returns the set name and element for `rule`, in the form that `nft` lists.
 pub(super) fn place(ruling: &Ruling) -> (String, Value) {
     let verdict = match ruling.verdict {
         Verdict::Allow => "allowed",
@@ -135,7 +135,7 @@ pub(super) fn place(ruling: &Ruling) -> (String, Value) {
     (format!("{verdict}-{set}"), element)
 }
 
-/// A network in JSON. One address has to stand alone: so it is listed.
+/// Encodes a network as JSON. A single address must be bare, because `nft` lists it that way.
 fn range(network: IpNet) -> Value {
     match network.prefix_len() == network.max_prefix_len() {
         true => json!(net(network)),

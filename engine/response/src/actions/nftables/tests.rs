@@ -14,7 +14,7 @@ fn firewall(namespace: &Namespace) -> Nftables {
     Nftables { program: namespace.argv(&["nft"]), ..Nftables::default() }
 }
 
-/// What a firewall says of a ruling.
+/// Returns the seconds remaining on a rule.
 fn left(namespace: &Namespace, word: &str, ruling: &Ruling) -> Option<u32> {
     let look = |replies: &[Reply]| firewall(namespace).look(&key(word), ruling, replies);
     match converse(look, |request| namespace.perform(request)) {
@@ -79,13 +79,13 @@ fn what_two_orders_deny_stays_denied_until_both_are_undone() {
     assert!(is_about(&put(&namespace, "second", &ruling, 300), 300));
     assert_eq!(undo(&namespace, "first", &ruling), Next::Done(()));
     assert_eq!(left(&namespace, "first", &ruling), None);
-    // It lapses when the other says, not when the longer one would have.
+    // The element expires with the remaining owner, not with the longer one that was undone.
     let listing = run_list(&namespace);
     let seconds = listing.seconds_of(&ruling).unwrap();
     assert!((290..=300).contains(&seconds), "{seconds}");
     assert_eq!(undo(&namespace, "second", &ruling), Next::Done(()));
     assert_eq!(run_list(&namespace).seconds_of(&ruling), None);
-    // What is undone is undone, however often that is said.
+    // Undo is idempotent.
     assert_eq!(undo(&namespace, "second", &ruling), Next::Done(()));
 }
 
@@ -100,7 +100,7 @@ fn a_denial_lapses_in_the_kernel() {
     assert!(matches!(put(&namespace, "short", &ruling, 1), Next::Done(0..=1)));
     assert_eq!(run(&namespace.argv(&["sleep", "1.2"]), "").refusal(), None);
     assert_eq!(left(&namespace, "short", &ruling), None);
-    // The rest of a set that has lapsed is in nobody's way.
+    // An expired element does not block a new one.
     assert!(is_about(&put(&namespace, "again", &ruling, 60), 60));
 }
 
@@ -130,13 +130,13 @@ fn a_lost_reply_or_a_crash_at_any_moment_leaves_one_effect() {
     let Some(namespace) = Namespace::with("nft") else { return };
     let ruling = deny("203.0.113.7/32");
     let put = |replies: &[Reply]| firewall(&namespace).put(&key("one"), &ruling, 600, replies);
-    // The change is done and its reply is lost: it is read back.
+    // The change is applied but its reply is lost, so it is read back.
     let next = converse(put, |request| {
         let reply = namespace.perform(request);
         if request.changes() { Reply::Lost("killed".into()) } else { reply }
     });
     assert!(is_about(&next, 600), "{next:?}");
-    // Who begins anew changes nothing.
+    // A retry changes nothing.
     let next = converse(put, |request| {
         assert!(!request.changes());
         namespace.perform(request)
@@ -169,7 +169,7 @@ fn success_that_cannot_be_read_back_is_none() {
     };
     assert!(matches!(put(wrote("")), Next::Failed(_)));
     assert!(matches!(put(Reply::Lost("timeout".into())), Next::Unknown(_)));
-    // Without the program nothing can be told, least of all that something is undone.
+    // Without the program the state is unknown, so the undo must not succeed.
     let absent = failed(r#"exec of "nft" failed: No such file or directory"#);
     let undo = |replies: &[Reply]| Nftables::default().remove(None, &ruling, replies);
     assert!(matches!(converse(undo, |_| absent.clone()), Next::Failed(_)));
@@ -177,8 +177,8 @@ fn success_that_cannot_be_read_back_is_none() {
     assert_eq!(refused, Next::Failed("exit code 1: Operation not permitted".into()));
 }
 
-/// Has a connection between two addresses of one machine, and says before and after each line that
-/// it reads whether anything comes through.
+/// Opens a connection between two local addresses and reports whether data gets through, at the
+/// start and after each input line.
 const TALK: &str = r#"
 import socket, sys
 server = socket.create_server(("198.51.100.1", 4000))

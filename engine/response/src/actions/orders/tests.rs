@@ -35,7 +35,7 @@ fn order(agent: Value, command: Value) -> Order {
     }
 }
 
-/// An order by OpenC2 for an agent.
+/// Builds an OpenC2 action request for an agent.
 fn openc2(agent: Value, action: &str, target: Value) -> Order {
     let content = json!({ "action": action, "target": target, "args": { "duration": 600_000 } });
     let command = json!({
@@ -109,7 +109,7 @@ fn nothing_is_asked_of_anybody_for_what_is_protected() {
             assert!(matches!(next, Next::Failed(_)), "{next:?}");
         }
     }
-    // An attacker may be kept from what is protected.
+    // An attacker may be blocked from reaching a protected address.
     let target = json!({ "ipv4_connection": {
         "src_addr": "203.0.113.7", "dst_addr": "198.51.100.7",
     } });
@@ -200,7 +200,7 @@ fn what_is_over_is_not_begun_and_can_be_undone() {
     assert_eq!(undone, Next::Done(()));
 }
 
-/// The request that comes of a command with an account in it that the playbook did not write.
+/// Returns the request that a command produces for an untrusted account name.
 fn asked(command: Value, account: &str) -> Request {
     let variable = json!({ "__account__": { "type": "string", "value": account } });
     let variables: Variables = serde_json::from_value(variable).unwrap();
@@ -221,7 +221,7 @@ fn an_account_stays_data_in_each_type_of_command() {
     let json = r#"{"lock":"__account__:value"}"#;
     let openc2 = r#"{"action":"deny","target":{"x-watchfire:account":"__account__:value"}}"#;
     for account in ["$(touch x)", "a; rm b", "`id`", "it's", "\"", "a/../b?c=d&e#f"] {
-        // A shell that gets the line shows the one argument that it found.
+        // The shell must see the account as a single argument.
         for kind in ["ssh", "bash"] {
             for line in ["__account__:value", "'__account__:value'", "\"__account__:value\""] {
                 let line = format!("printf '<%s>' {line}");

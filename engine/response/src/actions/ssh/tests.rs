@@ -52,7 +52,7 @@ fn a_shell_reads_back_the_very_arguments() {
     assert_eq!(reply.text(), hostile.map(|word| format!("{word}\0")).concat());
 }
 
-/// Makes a copy of the machine that has an SSH server of its own: `sh -c SERVER FOLDER`.
+/// Sets up an isolated copy of the machine with its own SSH server: `sh -c SERVER DIR`.
 const SERVER: &str = r#"
 set -e
 cp -a /etc "$0/etc"
@@ -68,7 +68,7 @@ exec "$(command -v sshd)" -D -f /dev/null -o ListenAddress=127.0.0.1 -o HostKey=
   -o AuthorizedKeysFile="$0/key.pub" -o StrictModes=no -o PidFile=none
 "#;
 
-/// A copy of this machine, in namespaces of its own, that is logged on to by SSH.
+/// A copy of this machine in its own namespaces, reachable over SSH.
 struct Machine {
     child: Child,
     namespace: Namespace,
@@ -97,7 +97,7 @@ impl Machine {
 
     fn perform(&self, request: &Request) -> Reply {
         let Request::Ssh { login, line, input, .. } = request else { panic!("{request}") };
-        // The client knows the server by the copy's list of hosts.
+        // The client verifies the server against the copy's known hosts file.
         let within = r#"mount --bind "$0/etc" /etc && exec "$@""#;
         let mut argv = self.namespace.argv(&["unshare", "-m", "sh", "-c", within]);
         argv.push(self.folder.root().into());

@@ -1,4 +1,4 @@
-//! A VPC in moto, on the loopback of a namespace that leads nowhere.
+//! A mock VPC served by moto on the loopback interface of an isolated network namespace.
 
 use crate::actions::tests::{Namespace, run, wrote};
 use crate::actions::{Reply, Request};
@@ -9,7 +9,7 @@ use std::process::{Child, ChildStdout, Command, Stdio};
 
 pub const ENDPOINT: &str = "http://127.0.0.1:5000";
 
-/// Runs a program with nothing of the user's AWS, and with the Python that has moto.
+/// Runs a program without the user's AWS configuration, using the Python that has moto installed.
 const BARE: &str = r#"exec env -i HOME=/nonexistent \
   PATH="$(dirname "$(readlink -f "$(command -v moto_server)")"):$PATH" \
   AWS_ACCESS_KEY_ID=testing AWS_SECRET_ACCESS_KEY=testing AWS_EC2_METADATA_DISABLED=true \
@@ -36,14 +36,14 @@ impl Moto {
         is_ready.then_some(Self { child: RefCell::new((child, says)), namespace })
     }
 
-    /// Performs a request as a node does, by a process of its own.
+    /// Performs a request in a separate process, as a node does.
     pub fn spawn(&self, request: &Request) -> Reply {
         let Request::Program { argv, .. } = request else { panic!("{request}") };
         assert!(argv.contains(&format!("--endpoint-url={ENDPOINT}")));
         run(&[self.namespace.argv(&["sh", "-c", BARE, "sh"]), argv.clone()].concat(), "")
     }
 
-    /// Performs a request by the CLI that is loaded, and without waiting.
+    /// Performs a request with the preloaded CLI, skipping sleeps.
     pub fn perform(&self, request: &Request) -> Reply {
         let Request::Program { argv, .. } = request else { panic!("{request}") };
         if argv[0] == "sleep" { wrote("") } else { self.cli(&argv[1..]) }
@@ -56,7 +56,7 @@ impl Moto {
         serde_json::from_str(&says.lines().next().unwrap().unwrap()).unwrap()
     }
 
-    /// What a person gets for `aws ec2 LINE`.
+    /// Runs `aws ec2 LINE` and returns its output.
     pub fn ec2(&self, line: &str) -> Value {
         let line = format!("--region=eu-central-1 --endpoint-url={ENDPOINT} ec2 {line}");
         let reply = self.cli(&line.split(' ').map(String::from).collect::<Vec<_>>());
@@ -64,7 +64,7 @@ impl Moto {
         serde_json::from_str(reply.text()).unwrap_or_default()
     }
 
-    /// One text of that.
+    /// Runs `aws ec2 LINE` and returns the string selected by `query`.
     pub fn id(&self, line: &str, query: &str) -> String {
         self.ec2(&format!("{line} --query {query}")).as_str().unwrap().to_owned()
     }
@@ -84,7 +84,7 @@ pub struct Cloud {
     pub subnet: String,
     pub acl: String,
     pub quarantine: String,
-    /// A group that no interface has.
+    /// A group that is not attached to any interface.
     pub spare: String,
     pub instance: String,
     pub interfaces: [String; 2],
@@ -123,7 +123,7 @@ impl Cloud {
         Some(Self { moto, subnet, acl, quarantine, spare, instance, interfaces })
     }
 
-    /// Something of each interface.
+    /// Queries each interface.
     pub fn of_interfaces(&self, query: &str) -> Value {
         self.moto.ec2(&format!(
             "describe-network-interfaces --network-interface-ids {} \
@@ -132,7 +132,7 @@ impl Cloud {
         ))
     }
 
-    /// Something of the ACL.
+    /// Queries the ACL.
     pub fn of_acl(&self, query: &str) -> Value {
         let line = format!("--network-acl-ids {} --query NetworkAcls[0].{query}", self.acl);
         self.moto.ec2(&format!("describe-network-acls {line}"))
@@ -142,7 +142,7 @@ impl Cloud {
         self.of_interfaces("sort(Groups[].GroupId)")
     }
 
-    /// All that responses change.
+    /// Returns all state that responses can change.
     pub fn state(&self) -> [Value; 2] {
         [self.of_interfaces("[sort(Groups[].GroupId),TagSet]"), self.of_acl("[Entries,Tags]")]
     }

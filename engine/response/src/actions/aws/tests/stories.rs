@@ -1,4 +1,4 @@
-//! What happens in a VPC of moto. The stories share one, as it takes seconds to start.
+//! Scenarios in a mock VPC. They share one moto server because it takes seconds to start.
 
 use super::cloud::Cloud;
 use super::*;
@@ -8,7 +8,7 @@ use crate::safety::Budget;
 const DONE: Next<()> = Next::Done(());
 
 impl Cloud {
-    /// With few numbers of rules, so that orders meet.
+    /// Uses a narrow range of rule numbers, so that requests collide.
     fn site(&self) -> Site {
         let (group, acl) = (&self.quarantine, &self.acl);
         site(&json!({ "quarantine_group": group, "network_acl": acl, "rules": [10, 11] }))
@@ -34,7 +34,8 @@ impl Cloud {
         converse(|r| task.look(r), |request| self.moto.perform(request)) == Next::Done(true)
     }
 
-    /// Performs requests, and lets something happen just before the first that has these words.
+    /// Returns a request handler that runs `hook` just before the first request that contains
+    /// `pattern`.
     fn before(&self, words: &str, happen: impl FnOnce()) -> impl FnMut(&Request) -> Reply {
         let mut happen = Some(happen);
         move |request| {
@@ -45,7 +46,7 @@ impl Cloud {
         }
     }
 
-    /// How a dry run ends.
+    /// Returns the outcome of a dry run.
     fn dry(&self, site: &Site, content: &Value) -> Step {
         let mut errand = Errand::new("p", &order("dry", content), Manner::Dry, site, NOW).unwrap();
         let mut reply = None;
@@ -62,7 +63,8 @@ impl Cloud {
         assert!(matches!(&end, Step::Failed(why) if why.contains(words)), "{words}: {end:?}");
     }
 
-    /// Leads a conversation whose node dies after each change. Gives how many there were.
+    /// Drives an operation, simulating a node crash after each change. Returns the number of
+    /// changes.
     fn dying<T: std::fmt::Debug>(&self, next: impl Fn(&[Reply]) -> Next<T>) -> usize {
         let (mut replies, mut changes) = (Vec::new(), 0);
         while let Next::Ask(request) = next(&replies) {
@@ -116,11 +118,11 @@ fn it_holds_until_the_last_order_is_undone(cloud: &Cloud) {
     for (content, end) in [(contain("web1"), "modify-"), (deny("203.0.113.7"), "delete-network")] {
         let [first, second] = ["first", "second"].map(|word| cloud.task(word, &content));
         cloud.act(&first);
-        // The second comes when the first has seen that it is the last.
+        // The second request arrives after the first has decided that it is the last owner.
         let perform = cloud.before(end, || cloud.act(&second));
         assert_eq!(converse(|r| first.undo(None, r), perform), DONE);
         assert!(cloud.holds(&second) && !cloud.holds(&first));
-        // The second goes when the first has seen that it is not the last.
+        // The second request is undone after the first has decided that it is not the last owner.
         cloud.act(&first);
         let perform = cloud.before("delete-tags", || cloud.undo(&second));
         assert_eq!(converse(|r| first.undo(None, r), perform), DONE);
@@ -151,7 +153,7 @@ fn only_what_shows_is_done(cloud: &Cloud) {
         });
         assert!(matches!(next, Next::Unknown(_)), "{next:?}");
     }
-    // Each reply to a change is lost, and the change shows one look late.
+    // Every reply to a change is lost, and the change becomes visible one read late.
     let mut late = None;
     let next = cloud.act_by(&task, |request| {
         if request.changes() {
