@@ -1,11 +1,14 @@
-//! What every actor of a node rests on: supervision, counted and credited references, observation,
-//! threads that can be left behind, and the ports through which the outside is reached.
+//! The actor runtime of a node: supervision, mailboxes with credit-based backpressure,
+//! introspection, abandonable worker threads, and the actors of the detection pipeline.
 //!
-//! An actor is a mailbox, a machine of the engine and the performing of the machine's effects.
-//! Decisions are not here (see `flow` and the other engine crates), nor is the host: clock, disk
-//! and sockets stand behind the traits of [`ports`]. ractor's named spawns, process groups and
-//! registry are process statics and are never used: a node's actors are found in its own
-//! [`observe::Directory`].
+//! An actor wraps a state machine from an engine crate: it feeds messages to the machine and
+//! executes the resulting effects. The decision logic lives in `flow` and the other engine crates.
+//! The clock and storage are reached through the traits in [`ports`].
+//!
+//! ractor's named spawns, process groups and registry are process-global and are never used. Each
+//! node registers its actors in its own [`observe::Directory`].
+//!
+//! Start reading at [`supervise`] and [`mailbox`], then see [`detection`] for the pipeline.
 
 pub mod detection;
 pub mod losses;

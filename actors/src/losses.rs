@@ -13,7 +13,7 @@ use std::time::Duration;
 use threat::lock;
 use tokio::time::Instant;
 
-/// How long a loss is shown as a warning: long enough for an alert to reach a person.
+/// The time for which a loss is shown as a warning: long enough for an alert to reach a person.
 pub const WARNING_DURATION: Duration = Duration::from_secs(3_600);
 
 /// The shortest time between two log lines about one kind, so that a flood cannot fill the log.

@@ -1,9 +1,9 @@
-//! References to an actor that outlive it: counted ones, and credited ones that hold senders back.
+//! Actor references that survive restarts, with queue metrics and credit-based backpressure.
 //!
-//! ractor's mailboxes are unbounded and their depth is not shown. An [`Inbox`] counts what it
-//! sends; a [`CreditedRef`] sends only with a credit, which comes back when the message was handled
-//! or was lost with its actor. Both go on working when a supervisor starts the actor anew. The
-//! account of the credits is `flow::credits`; choosing what to shed is the sender's.
+//! ractor's mailboxes are unbounded and do not expose their depth. An [`Inbox`] counts the messages
+//! it sends. A [`CreditedRef`] also requires a credit per message, which is returned when the
+//! message is handled or lost with its actor. Both remain valid when a supervisor restarts the
+//! actor. Credit accounting is in `flow::credits`, and load shedding is left to the sender.
 
 mod credited;
 
@@ -17,19 +17,17 @@ use std::time::Duration;
 use tokio::sync::{oneshot, watch};
 use tokio::time::Instant;
 
-/// Why a message was not sent; it is handed back.
+/// A failed send, which returns the message to the sender.
 #[derive(Debug, thiserror::Error)]
 pub enum Refused<M> {
-    /// No credit is left.
     #[error("no credit is left")]
     NoCredit(M),
-    /// The actor is down; it may come back.
+    /// The actor is down but may be restarted.
     #[error("the actor is down")]
     Down(M),
 }
 
 impl<M> Refused<M> {
-    /// The message.
     pub fn into_message(self) -> M {
         match self {
             Self::NoCredit(message) | Self::Down(message) => message,
@@ -37,21 +35,21 @@ impl<M> Refused<M> {
     }
 }
 
-/// Why a call brought no answer.
+/// The reason a call returned no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CallError {
-    /// The actor is down: the request was not sent.
+    /// The actor is down, so the request was not sent.
     #[error("the actor is down")]
     Down,
-    /// The actor ended, or dropped the request, before it answered.
+    /// The actor stopped or dropped the request before responding.
     #[error("the request was dropped without an answer")]
     Dropped,
-    /// No answer in time; whether it was done is unknown.
+    /// The call timed out. The request may or may not have been handled.
     #[error("no answer in time")]
     Timeout,
 }
 
-/// What an actor behind an [`Inbox`] receives: the message and the slip that accounts for it.
+/// A message sent through an [`Inbox`], together with its [`MessageGuard`].
 #[derive(Debug)]
 pub struct Envelope<M> {
     message: M,
@@ -59,15 +57,16 @@ pub struct Envelope<M> {
 }
 
 impl<M> Envelope<M> {
-    /// The message and its slip. Keep the slip until the message is handled: dropping it returns
-    /// the sender's credit.
+    /// Returns the message and its guard. Hold the guard until the message is handled, because
+    /// dropping it returns the sender's credit.
     pub fn open(mut self) -> (M, Slip) {
         self.slip.opened = Some(Instant::now());
         (self.message, self.slip)
     }
 }
 
-/// Accounts for one message on its way.
+/// An RAII guard for one in-flight message. Dropping it updates the mailbox metrics and returns the
+/// credit.
 #[derive(Debug)]
 pub struct Slip {
     gauge: Arc<Gauge>,
@@ -107,24 +106,24 @@ impl Gauge {
     }
 }
 
-/// What an operator sees of a mailbox. `sent = handled + lost + depth`.
+/// A snapshot of mailbox metrics, where `sent = handled + lost + depth`.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct MailboxView {
     /// Messages sent and not yet handled.
     pub depth: usize,
-    /// The most that it ever was.
+    /// The greatest depth so far.
     pub high_water: usize,
-    /// Messages sent, ever.
+    /// Total messages sent.
     pub sent: u64,
-    /// Messages that were lost with an incarnation of the actor before it took them up.
+    /// Messages that were still queued when an incarnation of the actor stopped.
     pub lost: u64,
-    /// Time from taking messages up to being done with them, of all together: an actor that holds
-    /// several at once has more of it than there was.
+    /// The total handling time of all messages. It can exceed the elapsed time if the actor holds
+    /// several messages at once.
     pub busy: Duration,
 }
 
 impl MailboxView {
-    /// Messages that the actor is done with.
+    /// Returns the number of messages that the actor has finished handling.
     pub const fn handled(&self) -> u64 {
         self.sent.saturating_sub(self.lost).saturating_sub(self.depth as u64)
     }
@@ -132,14 +131,14 @@ impl MailboxView {
 
 type Target<M> = Option<ActorRef<Envelope<M>>>;
 
-/// Messages that are held back for an actor at most: senders with credits have a few each, and
-/// those without send once a second.
+/// The maximum number of messages buffered for a suspended actor. Credited senders have a few each,
+/// and the others send once per second.
 const HELD: usize = 4_096;
 
-/// Messages that wait for somebody to let them go; nothing while they are not held back.
+/// The messages buffered for a suspended actor, or `None` if it is not suspended.
 type Held<M> = Arc<Mutex<Option<Vec<Envelope<M>>>>>;
 
-/// A counted reference to an actor through all of its incarnations. Cheap to clone.
+/// A metered reference to an actor that stays valid across restarts. Cheap to clone.
 #[derive(Debug)]
 pub struct Inbox<M> {
     target: Arc<watch::Sender<Target<M>>>,
@@ -161,29 +160,30 @@ impl<M: Send + 'static> Default for Inbox<M> {
 }
 
 impl<M: Send + 'static> Inbox<M> {
-    /// A reference to an actor that is yet to be started.
+    /// Creates a reference to an actor that has not started yet.
     pub fn new() -> Self {
         let target = Arc::new(watch::Sender::new(None));
         Self { target, gauge: Arc::default(), held: Held::default() }
     }
 
-    /// Points every clone, and every credited reference made of them, to a new incarnation.
+    /// Points all clones and credited references at a new incarnation.
     pub fn connect(&self, actor: ActorRef<Envelope<M>>) {
         self.target.send_replace(Some(actor));
     }
 
-    /// A reference that sends at most `limit` messages ahead of their handling.
+    /// Returns a reference that allows at most `limit` messages in flight.
     pub fn credited(&self, limit: usize) -> CreditedRef<M> {
         CreditedRef::new(self.clone(), limit)
     }
 
-    /// Sends without a credit: for rare messages, such as a timer's or an operator's.
+    /// Sends without a credit. Use it for infrequent messages, such as timer ticks and operator
+    /// commands.
     pub fn send(&self, message: M) -> Result<(), Refused<M>> {
         self.send_with(message, None).map_err(|(message, _)| Refused::Down(message))
     }
 
-    /// Sends what `make` gives at once and then in every period, until the actor is gone. What was
-    /// missed is left out.
+    /// Sends `make()` immediately and then once per `period`, until the actor is down. Missed ticks
+    /// are skipped.
     pub fn tick(&self, period: Duration, make: impl Fn() -> M + Send + 'static) {
         let inbox = self.clone();
         tokio::spawn(async move {
@@ -198,7 +198,7 @@ impl<M: Send + 'static> Inbox<M> {
         });
     }
 
-    /// Sends a request made around its reply port and waits for the answer.
+    /// Builds a request around a reply channel, sends it, and waits for the response.
     pub async fn call<R>(
         &self,
         timeout: Duration,
@@ -213,22 +213,22 @@ impl<M: Send + 'static> Inbox<M> {
         }
     }
 
-    /// What an operator sees.
     pub fn view(&self) -> MailboxView {
         self.gauge.view()
     }
 
-    /// The same later, without the reference.
+    /// Returns a function that reads the metrics without holding a reference to the actor.
     pub(crate) fn viewer(&self) -> impl Fn() -> MailboxView + Send + Sync + use<M> {
         let gauge = Arc::clone(&self.gauge);
         move || gauge.view()
     }
 
-    /// Holds messages back from now on, or lets those go that were, in their order.
+    /// Returns a function that suspends delivery, or resumes it and delivers the buffered messages
+    /// in order.
     pub(crate) fn holder(&self) -> impl Fn(bool) + Send + Sync + use<M> {
         let inbox = self.clone();
         move |hold| {
-            // Who sends meanwhile comes after those that were held.
+            // Holding the lock orders concurrent sends after the buffered messages.
             let mut held = inbox.held.lock().unwrap_or_else(PoisonError::into_inner);
             let kept = held.take();
             if hold {
@@ -237,13 +237,14 @@ impl<M: Send + 'static> Inbox<M> {
             }
             let target = inbox.target.borrow();
             for envelope in kept.into_iter().flatten() {
-                // One that finds nobody is counted as lost by its slip.
+                // The guard of an undeliverable message counts it as lost.
                 let _ = target.as_ref().map(|actor| actor.send_message(envelope));
             }
         }
     }
 
-    /// Sends to the present incarnation; hands message and credit back when there is none.
+    /// Sends to the current incarnation. Returns the message and the credit if there is none or the
+    /// suspension buffer is full.
     fn send_with(
         &self,
         message: M,
@@ -273,13 +274,13 @@ impl<M: Send + 'static> Inbox<M> {
                 let (message, mut slip) = envelope.open();
                 Err((message, slip.credit.take().map(credited::Taken::unsent)))
             }
-            // The type is right by construction, and a send never reports a closed channel
-            // without its message.
+            // The message type is correct by construction, and a send to a closed channel always
+            // returns the message.
             Err(other) => unreachable!("a typed send failed with {other:?}"),
         }
     }
 
-    /// Follows the incarnations.
+    /// Subscribes to changes of incarnation.
     fn incarnations(&self) -> watch::Receiver<Target<M>> {
         self.target.subscribe()
     }

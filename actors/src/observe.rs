@@ -1,10 +1,10 @@
-//! Observation: what an actor last published, and the node's directory of its actors.
+//! Introspection: the status that each actor last published, and the node's directory of actors.
 //!
-//! Observing never sends to the actor: a reader gets the last value and its age, even from an
-//! actor that hangs. The directory belongs to one node, so that several nodes may share a process.
-//! Supervisors enter their children and the statuses (see [`supervise`](crate::supervise)); an
-//! actor adds only its observation. Nothing is rendered here: an observation serialises into
-//! whatever format its reader brings.
+//! Observing never sends a message, so a reader gets the last value and its age even from a hung
+//! actor. Each node has its own directory, which lets several nodes share a process. Supervisors
+//! register their children and track their lifecycle (see [`supervise`](crate::supervise)); an
+//! actor only adds its observation. Observations are not rendered here: they serialize into the
+//! format that the reader chooses.
 
 use crate::mailbox::MailboxView;
 use crate::ports::Clock;
@@ -17,11 +17,11 @@ use std::collections::{BTreeMap, VecDeque};
 use std::sync::{Arc, Mutex, PoisonError, RwLock};
 use std::time::Duration;
 
-/// Paths that a directory holds: a node has some hundreds of actors; a leak of dynamic names must
-/// not eat its memory.
+/// The maximum number of paths in a directory. A node has a few hundred actors; the limit prevents
+/// leaked dynamic names from exhausting memory.
 pub const DIRECTORY_PATHS: usize = 65_536;
 
-/// A cell with the last value that an actor published.
+/// A cell that holds the last value an actor published.
 #[derive(Debug)]
 pub struct Observed<T> {
     cell: Arc<RwLock<(Duration, Arc<T>)>>,
@@ -35,7 +35,7 @@ impl<T> Clone for Observed<T> {
 }
 
 impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
-    /// A cell that shows `value` until something is published.
+    /// Creates a cell with an initial value.
     pub fn new(clock: Arc<dyn Clock>, value: T) -> Self {
         let now = clock.now();
         Self { cell: Arc::new(RwLock::new((now, Arc::new(value)))), clock }
@@ -47,14 +47,14 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Observed<T> {
         *self.cell.write().unwrap_or_else(PoisonError::into_inner) = fresh;
     }
 
-    /// The last value and its age.
+    /// Returns the last value and its age.
     pub fn read(&self) -> (Arc<T>, Duration) {
         let (at, value) = &*self.cell.read().unwrap_or_else(PoisonError::into_inner);
         (Arc::clone(value), self.clock.now().saturating_sub(*at))
     }
 }
 
-/// An [`Observed`] whose type is forgotten.
+/// A type-erased [`Observed`].
 trait Erased: Send + Sync {
     fn view(&self) -> Observation;
     fn as_any(&self) -> &dyn Any;
@@ -71,7 +71,7 @@ impl<T: Serialize + Clone + Send + Sync + 'static> Erased for Observed<T> {
     }
 }
 
-/// A value that is read where it stands, when it is serialised.
+/// An observation that is computed when it is serialized.
 struct Seen<F>(Arc<F>);
 
 impl<T, F> Erased for Seen<F>
@@ -102,12 +102,10 @@ impl<T: Serialize> Serialize for Shared<T> {
     }
 }
 
-/// A published value and its age; the value is serialised only when a reader asks for it.
+/// A published value and its age. The value is serialized only on demand.
 #[derive(Clone, Serialize)]
 pub struct Observation {
-    /// How long ago it was published.
     pub age: Duration,
-    /// The value.
     #[serde(serialize_with = "erased")]
     pub value: Arc<dyn erased_serde::Serialize + Send + Sync>,
 }
@@ -125,36 +123,34 @@ impl std::fmt::Debug for Observation {
     }
 }
 
-/// A kept exit of an actor.
+/// A recorded failure of an actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct LastFailure {
-    /// When, since the node's start.
+    /// The time since the node started.
     pub at: Duration,
-    /// How.
     pub reason: Exit,
 }
 
-/// What the directory shows of one actor.
+/// A snapshot of one actor in the directory.
 #[derive(Clone, Debug, Serialize)]
 pub struct Listing {
-    /// Where: names from the root, joined by `/`.
+    /// The names from the root to the actor, joined by `/`.
     pub path: String,
-    /// It supervises.
+    /// Whether the actor is a supervisor.
     pub supervisor: bool,
-    /// Whether it is up.
     pub status: Status,
-    /// Times that it was started again.
+    /// The number of restarts.
     pub restarts: u64,
-    /// Its last failures, oldest first, at most [`FAILURES_KEPT`].
+    /// The most recent failures, oldest first, at most [`MAX_RECENT_FAILURES`].
     pub failures: Vec<LastFailure>,
-    /// Its messages through all incarnations, where they are counted.
+    /// Mailbox metrics across all incarnations, if available.
     pub mailbox: Option<MailboxView>,
-    /// What it last published.
+    /// The last published value.
     pub observation: Option<Observation>,
 }
 
 struct Entry {
-    /// Orders siblings as they were declared.
+    /// The declaration order among siblings.
     place: usize,
     supervisor: bool,
     status: Status,
@@ -163,15 +159,15 @@ struct Entry {
     cell: Option<ActorCell>,
     observed: Option<Arc<dyn Erased>>,
     mailbox: Option<Arc<dyn Fn() -> MailboxView + Send + Sync>>,
-    /// Holds its messages back, or lets them go.
+    /// Suspends or resumes message delivery.
     hold: Option<Arc<dyn Fn(bool) + Send + Sync>>,
     is_held: bool,
-    /// Its supervisor does not start it.
+    /// Whether an operator stopped the actor, so that its supervisor must not restart it.
     is_stopped: bool,
 }
 
 impl Entry {
-    /// The entered status, unless the actor itself has ended since.
+    /// Returns the registered status, adjusted for a stop, exit or suspension since then.
     fn status(&self) -> Status {
         let running = self.cell.as_ref().is_some_and(|c| c.get_status() <= ActorStatus::Upgrading);
         match self.status {
@@ -183,7 +179,7 @@ impl Entry {
     }
 }
 
-/// The actors of one node by path.
+/// The actors of one node, by path.
 #[derive(Clone, Default)]
 pub struct Directory {
     entries: Arc<Mutex<BTreeMap<String, Entry>>>,
@@ -196,7 +192,6 @@ impl std::fmt::Debug for Directory {
 }
 
 impl Directory {
-    /// An empty directory.
     pub fn new() -> Self {
         Self::default()
     }
@@ -205,7 +200,7 @@ impl Directory {
         self.entries.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Enters a declared actor that is not up yet; one that is known keeps its history.
+    /// Registers an actor that is not up yet. An existing entry retains its history.
     pub(crate) fn declare(&self, path: &str, place: usize, supervisor: bool) {
         let mut entries = self.lock();
         if let Some(entry) = entries.get_mut(path) {
@@ -241,7 +236,7 @@ impl Directory {
         }
     }
 
-    /// Takes note that an actor is not up, nor anything below it.
+    /// Records that an actor and all its descendants are down.
     pub(crate) fn down(&self, path: &str, status: Status) {
         let mut entries = self.lock();
         if let Some(entry) = entries.get_mut(path) {
@@ -265,13 +260,14 @@ impl Directory {
         }
     }
 
-    /// Forgets an actor that was removed for good, and all below it.
+    /// Removes an actor and all its descendants permanently.
     pub(crate) fn remove(&self, path: &str) {
         let below = format!("{path}/");
         self.lock().retain(|p, _| p != path && !p.starts_with(&below));
     }
 
-    /// The actors at and below a path that have not ended: what a new incarnation must outwait.
+    /// Returns the actors at or below `path` that have not stopped. A new incarnation must wait for
+    /// them.
     pub(crate) fn alive(&self, path: &str) -> Vec<ActorCell> {
         let below = format!("{path}/");
         let entries = self.lock();
@@ -290,8 +286,8 @@ impl Directory {
         }
     }
 
-    /// Has what an actor works on, and which outlives it, read whenever somebody looks. `look` must
-    /// wait for nothing that the actor does.
+    /// Attaches a function that reads, on demand, state that outlives the actor. `read` must never
+    /// wait for the actor.
     pub fn show<T, F>(&self, path: &str, look: F)
     where
         T: Serialize,
@@ -302,33 +298,35 @@ impl Directory {
         }
     }
 
-    /// Shows an actor's mailbox, or what it has in its place. `look` must be quick.
+    /// Attaches a function that reads the metrics of an actor's mailbox or work queue. `read` must
+    /// be fast.
     pub fn count(&self, path: &str, look: impl Fn() -> MailboxView + Send + Sync + 'static) {
         if let Some(entry) = self.lock().get_mut(path) {
             entry.mailbox = Some(Arc::new(look));
         }
     }
 
-    /// Attaches what holds an actor's messages back.
+    /// Attaches the function that suspends and resumes an actor's message delivery.
     pub(crate) fn holds(&self, path: &str, hold: impl Fn(bool) + Send + Sync + 'static) {
         if let Some(entry) = self.lock().get_mut(path) {
             entry.hold = Some(Arc::new(hold));
         }
     }
 
-    /// Holds an actor's messages back, or lets them go; false for one that gets none.
+    /// Suspends or resumes message delivery. Returns `false` if the actor is unknown or has no
+    /// inbox.
     pub fn suspend(&self, path: &str, is_held: bool) -> bool {
         let hold = self.lock().get_mut(path).and_then(|entry| {
             let hold = entry.hold.clone()?;
             entry.is_held = is_held;
             Some(hold)
         });
-        // Not under the lock: messages that go find their way by it.
+        // Call it outside the lock, which the delivery of released messages may need.
         hold.map(|hold| hold(is_held)).is_some()
     }
 
-    /// Ends an actor and has its supervisor leave it so, or start it again; false for one that is
-    /// not known.
+    /// Kills an actor and prevents its restart, or allows it to restart. Returns `false` if the
+    /// actor is unknown.
     pub fn stop(&self, path: &str, is_stopped: bool) -> bool {
         let cell = self.lock().get_mut(path).map(|entry| {
             entry.is_stopped = is_stopped;
@@ -337,12 +335,13 @@ impl Directory {
         cell.map(|cell| cell.iter().for_each(ActorCell::kill)).is_some()
     }
 
-    /// Whether it is to stay ended.
+    /// Returns whether the actor must stay stopped.
     pub(crate) fn is_stopped(&self, path: &str) -> bool {
         self.lock().get(path).is_some_and(|entry| entry.is_stopped)
     }
 
-    /// What the actor at a path last published, and its age, when it publishes a `T`.
+    /// Returns the value that the actor at `path` last published and its age, if it publishes a
+    /// `T`.
     pub fn read<T>(&self, path: &str) -> Option<(Arc<T>, Duration)>
     where
         T: Serialize + Clone + Send + Sync + 'static,
@@ -351,7 +350,7 @@ impl Directory {
         Some(observed.as_any().downcast_ref::<Observed<T>>()?.read())
     }
 
-    /// The actor at a path, while it is up.
+    /// Returns the actor at `path` if it is up or suspended.
     pub fn actor(&self, path: &str) -> Option<ActorCell> {
         let entries = self.lock();
         let entry = entries.get(path)?;
@@ -362,7 +361,7 @@ impl Directory {
         }
     }
 
-    /// All actors, each before those below it, siblings in declared order.
+    /// Lists all actors in pre-order, with siblings in declaration order.
     pub fn list(&self) -> Vec<Listing> {
         let entries = self.lock();
         let listing = |(path, entry): (&String, &Entry)| Listing {
@@ -385,7 +384,7 @@ impl Directory {
         all
     }
 
-    /// The live tree under a root, siblings in declared order.
+    /// Returns the live tree under `root`, with siblings in declaration order.
     pub fn tree(&self, root: &str) -> Option<Live> {
         fn node(entries: &BTreeMap<String, Entry>, path: &str) -> Option<Live> {
             let entry = entries.get(path)?;

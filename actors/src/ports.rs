@@ -1,9 +1,9 @@
-//! The ports: the traits through which actors reach everything outside of them.
+//! The ports: traits through which actors reach the outside world.
 //!
-//! They are implemented by the node's host adapters and by tests, and wired together in `node`.
-//! Each is object safe and as small as its users need. Two that a single actor uses stand with it:
-//! [`Recorder`](crate::detection::recorder::Recorder) makes what was judged durable, and
-//! [`BundleKeeper`](crate::detection::models::BundleKeeper) keeps what was learnt.
+//! The node's host adapters and tests implement them, and `node` wires them together. Each is
+//! object safe and minimal. Two ports that serve a single actor are defined next to it:
+//! [`Recorder`](crate::detection::recorder::Recorder) persists results, and
+//! [`BundleStore`](crate::detection::models::BundleStore) persists trained models.
 
 use std::fmt;
 use std::future::Future;
@@ -12,48 +12,48 @@ use std::time::Duration;
 use threat::Timestamp;
 use tokio::task::JoinError;
 
-/// A boxed future that may cross threads: what the asynchronous methods of a port return.
+/// A boxed `Send` future, as returned by the asynchronous methods of a port.
 pub type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + Send + 'a>>;
 
-/// Why a port could not do what it was asked.
+/// An error from a port.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The storage failed. The node ends: a failed write is never tried again.
+    /// Storage failed. The node stops, because a failed write is never retried.
     #[error("storage: {0}")]
     Storage(String),
-    /// The bytes are not what their hash or checksum says.
+    /// The data does not match its hash or checksum.
     #[error("corrupt: {0}")]
     Corrupt(String),
-    /// The work that was handed over panicked.
+    /// The submitted work panicked.
     #[error("panicked: {0}")]
     Panicked(String),
 }
 
-/// The two clocks.
+/// A monotonic clock and a wall clock.
 pub trait Clock: Send + Sync + fmt::Debug {
-    /// Time since the node's start; never goes back. Deadlines and ages are made of it.
+    /// Returns the monotonic time since the node started, for deadlines and ages.
     fn now(&self) -> Duration;
 
-    /// Wall time, for people and for records. May jump: nothing is decided by it.
+    /// Returns the wall time, for display and records. It may jump, so do not use it for deadlines.
     fn wall(&self) -> Timestamp;
 }
 
-/// Where work goes that would hold up other tasks: scoring, and what waits for a disk.
+/// The place to run blocking work, such as scoring and disk I/O.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Threads {
-    /// To threads of its own: production.
+    /// On dedicated threads, as in production.
     #[default]
     Own,
-    /// Nowhere: it is done where it comes up, so that all that happens does so in one order. For
-    /// simulations, in which nothing takes any time that is not asked for.
+    /// On the calling thread, so that execution order is deterministic. For simulations, where time
+    /// only passes explicitly.
     Caller,
 }
 
 impl Threads {
-    /// Does work that waits for a disk.
+    /// Runs blocking work and returns its result.
     ///
     /// # Errors
-    /// When the work panicked, or the runtime ends.
+    /// Fails if the work panics or the runtime shuts down.
     pub async fn wait<T: Send + 'static>(
         self,
         work: impl FnOnce() -> T + Send + 'static,
@@ -65,13 +65,13 @@ impl Threads {
     }
 }
 
-/// Faults planted in the code itself, so that chaos runs reach what outside faults cannot.
+/// Named fault injection points, which let chaos tests reach paths that external faults cannot.
 pub trait Buggify: Send + Sync {
-    /// Whether the fault at this named point happens now.
+    /// Returns whether to inject the fault at `point` on this call.
     fn fires(&self, point: &'static str) -> bool;
 }
 
-/// No planted fault ever happens: production.
+/// A [`Buggify`] that never injects a fault, as in production.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Off;
 

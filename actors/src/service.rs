@@ -1,9 +1,9 @@
-//! An actor that is one loop: nobody sends to it, it does by itself what its machine says.
+//! Runs an async loop as a supervised actor that receives no messages.
 //!
-//! The loop is the actor's, so that its end, its error and its panic are the actor's, and its
-//! supervisor decides what follows. It is made anew for each incarnation: what has to outlive one
-//! stands behind the captures of what makes it. A loop that can be begun only once, since its state
-//! would be lost with it, belongs under a supervisor that escalates.
+//! The loop runs inside the actor, so the supervisor sees its return, error or panic as an exit of
+//! that actor. Each incarnation gets a new loop from a factory, and state that must survive a
+//! restart belongs in the factory's captures. A loop that owns its state can start only once and
+//! belongs under a supervisor that escalates.
 
 use crate::mailbox::MailboxView;
 use crate::ports::BoxFuture;
@@ -15,11 +15,11 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 use tokio::sync::mpsc;
 
-/// A loop under way. It has no end but an error; one that is
-/// [`Fatal`](crate::supervise::Fatal) ends its supervisor, too.
+/// A running loop, which should only end with an error. A [`Fatal`](crate::supervise::Fatal) error
+/// also stops its supervisor.
 pub type Loop = BoxFuture<'static, Result<(), ActorProcessingErr>>;
 
-/// A named loop, ready to be begun by a supervisor. Cheap to clone.
+/// A named loop that a supervisor can start. Cheap to clone.
 #[derive(Clone)]
 pub struct Service {
     name: String,
@@ -33,7 +33,7 @@ impl fmt::Debug for Service {
 }
 
 impl Service {
-    /// A loop that goes on with what `begin` captured, however often it is begun.
+    /// Creates a restartable service. State captured by `factory` survives restarts.
     pub fn new(
         name: impl Into<String>,
         begin: impl Fn(&Place) -> Loop + Send + Sync + 'static,
@@ -41,7 +41,7 @@ impl Service {
         Self { name: name.into(), begin: Arc::new(begin) }
     }
 
-    /// A loop whose state is lost with it: it is begun once.
+    /// Creates a service that can start only once, because its state is lost when it ends.
     pub fn once(name: impl Into<String>, all: Loop) -> Self {
         let all = Mutex::new(Some(all));
         Self::new(name, move |_| {
@@ -50,7 +50,7 @@ impl Service {
         })
     }
 
-    /// With something that it shows in the directory while it runs.
+    /// Adds a hook that attaches observations to the directory on each start.
     #[must_use]
     pub fn showing(self, show: impl Fn(&Place) + Send + Sync + 'static) -> Self {
         let begin = self.begin;
@@ -60,7 +60,8 @@ impl Service {
         })
     }
 
-    /// The actor. It is ended at once when it has to stop: there is no mailbox to be emptied.
+    /// Returns the child specification. The child has no mailbox to drain, so stopping it kills it
+    /// immediately.
     pub fn child(&self) -> Child {
         let begin = Arc::clone(&self.begin);
         let start: crate::supervise::Start = Box::new(move |place| {
@@ -74,7 +75,7 @@ impl Service {
     }
 }
 
-/// Shows what a loop works on, which outlives it, whenever somebody looks.
+/// Returns a hook that exposes state that outlives the loop, read on demand.
 pub fn state<T: Serialize>(
     look: impl Fn() -> T + Send + Sync + 'static,
 ) -> impl Fn(&Place) + Send + Sync {
@@ -85,9 +86,9 @@ pub fn state<T: Serialize>(
     }
 }
 
-/// Shows how much waits in the queue that a loop takes its work from, in the place of a mailbox.
+/// Returns a hook that exposes the depth of the loop's work queue as its mailbox depth.
 pub fn queue<T: Send + 'static>(queue: &mpsc::Sender<T>) -> impl Fn(&Place) + Send + Sync + use<T> {
-    // A loop may end when nobody can put anything in.
+    // Hold a weak sender, because the loop may end when the last strong one is dropped.
     let queue = queue.downgrade();
     move |place| {
         let queue = queue.clone();
@@ -97,10 +98,10 @@ pub fn queue<T: Send + 'static>(queue: &mpsc::Sender<T>) -> impl Fn(&Place) + Se
     }
 }
 
-/// An incarnation.
+/// One incarnation of a service.
 struct Running(Arc<dyn Fn(&Place) -> Loop + Send + Sync>, Place);
 
-/// Nothing is sent to it.
+/// The uninhabited message type of a service.
 enum Nothing {}
 
 impl Actor for Running {
@@ -117,7 +118,8 @@ impl Actor for Running {
         _: ActorRef<Nothing>,
         (): &mut (),
     ) -> Result<(), ActorProcessingErr> {
-        // Here its panic is this actor's, and a kill ends it where it waits.
+        // Running the loop here makes its panic the actor's, and lets a kill cancel it at any await
+        // point.
         (self.0)(&self.1).await?;
         Err("it ended by itself".into())
     }

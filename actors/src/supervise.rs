@@ -1,10 +1,10 @@
-//! The supervisor actor: starts declared children, hears how they end, and does what
-//! `flow::supervision` decides.
+//! The supervisor actor. It starts its children, observes their exits, and executes the decisions
+//! of `flow::supervision`.
 //!
-//! ractor's own default stops a parent when any child ends and restarts nothing; here every exit
-//! is handled. A supervisor that escalates stops its children, last first, and fails, so that its
-//! own supervisor decides. The policy is not here, nor is what a child keeps over its restarts:
-//! that is the child's to load when it starts.
+//! By default, ractor stops a parent when any child exits and restarts nothing. This supervisor
+//! handles every exit. To escalate, it stops its children in reverse order and fails, which leaves
+//! the decision to its own supervisor. A child that needs state across restarts must load it when
+//! it starts.
 
 mod branch;
 mod child;
@@ -23,79 +23,75 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// How long a child may take to start; then its start has failed. Loading the largest checkpoint
+/// The time a child has to start before the start counts as failed. Loading the largest checkpoint
 /// takes under a second.
 pub const START_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How long a killed actor is waited for: it ends at its next await, unless it is in a busy loop.
+/// The time to wait for a killed actor. It stops at its next await point, unless it is in a busy
+/// loop.
 pub const KILL_WAIT: Duration = Duration::from_secs(1);
 
-/// Children of one supervisor, those added while it runs included.
+/// The maximum number of children per supervisor, including those added at runtime.
 pub const CHILDREN: usize = 4_096;
 
-/// What all actors of a node share.
+/// The context shared by all actors of a node.
 #[derive(Clone, Debug)]
 pub struct Context {
-    /// The node's clocks.
     pub clock: Arc<dyn Clock>,
-    /// Where its actors are listed.
     pub directory: Directory,
-    /// Feeds the jitter of every pause.
+    /// The seed for the jitter of restart backoff.
     pub seed: u64,
 }
 
-/// Why a child could not be added or removed.
+/// An error from adding or removing a child.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// A child of that name is there.
     #[error("there is a child `{0}` already")]
     NameTaken(String),
-    /// No child of that name is there.
     #[error("there is no child `{0}`")]
     Unknown(String),
-    /// More than [`CHILDREN`].
+    /// The supervisor already has [`MAX_CHILDREN`] children.
     #[error("a supervisor has at most {CHILDREN} children")]
     TooMany,
 }
 
-/// An actor that fails with this is not started again: its supervisor gives up at once.
+/// An unrecoverable actor error. The supervisor escalates immediately instead of restarting the
+/// actor.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
 pub struct Fatal(pub String);
 
-/// What a running supervisor can be asked.
+/// A message to a running supervisor.
 #[derive(Debug)]
 pub enum Message {
-    /// The pause before a restart is over (sent by the supervisor to itself).
+    /// A restart backoff has elapsed. The supervisor sends this to itself.
     Due {
-        /// Which restart.
+        /// Identifies the scheduled restart.
         ticket: u64,
     },
-    /// Adds a child and starts it. It is forgotten once it has ended for good.
+    /// Adds and starts a child, which is removed when it exits permanently.
     Add(Child, oneshot::Sender<Result<(), Error>>),
-    /// Drains a child, the one of this name, and forgets it.
+    /// Drains and removes the named child.
     Remove(String, oneshot::Sender<Result<(), Error>>),
 }
 
-/// How a supervisor is made.
+/// The startup arguments of a supervisor.
 #[derive(Debug)]
 pub struct Arguments {
-    /// Its path in the directory.
+    /// The supervisor's path in the directory.
     pub path: String,
-    /// What it does when a child ends.
     pub policy: Policy,
-    /// Its children, in start order.
+    /// The children, in start order.
     pub children: Vec<Child>,
-    /// What it shares with all of the node.
     pub context: Context,
 }
 
-/// The actor.
+/// The actor that starts, restarts and stops a list of children.
 #[derive(Clone, Copy, Debug)]
 pub struct Supervisor;
 
-/// Starts the root of a tree: nobody supervises it, and when it escalates the tree has ended. The
-/// handle is done when it has; the reason stands in the directory.
+/// Starts the root supervisor of a tree. If it escalates, the whole tree stops, the returned handle
+/// completes, and the directory records the reason.
 pub async fn root(
     name: &str,
     policy: Policy,
@@ -183,7 +179,7 @@ impl Actor for Supervisor {
     }
 }
 
-/// Publishes; on an escalation stops everything and fails with its reason.
+/// Publishes the status. On escalation, also stops all children and fails with the reason.
 async fn finish(
     branch: &mut Branch,
     done: Result<(), branch::Escalation>,

@@ -1,9 +1,9 @@
-//! Threads for scoring that can be left behind.
+//! Scoring threads that can be abandoned when they hang.
 //!
-//! A busy loop cannot be killed. A [`ScoringThread`] runs jobs on an operating-system thread of its
-//! own, bounded by a queue; when it is stuck it is abandoned and a fresh thread with fresh state
-//! takes its place. An abandoned thread's late result is dropped. How many such threads may live is
-//! limited. Deadlines are not here: whoever submits decides when to abandon.
+//! A thread in a busy loop cannot be killed. A [`ScoringThread`] runs jobs from a bounded queue on
+//! a dedicated OS thread. When that thread is stuck, it is abandoned and replaced by one with fresh
+//! state, and any late result is discarded. The number of live abandoned threads is limited. The
+//! caller tracks deadlines and decides when to abandon.
 
 use crate::ports::Clock;
 use serde::Serialize;
@@ -15,12 +15,12 @@ use std::sync::mpsc::{Receiver, SyncSender, TrySendError, sync_channel};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-/// Abandoned threads of a node that may be alive before no worker gets another. Each burns up to
-/// a whole core and keeps its stack and its scorer's memory; with this many the node is past
-/// mending itself.
+/// The number of live abandoned threads per node at which workers get no more replacements. Each
+/// can use a full core and holds its stack and scorer, so with this many the node cannot recover by
+/// itself.
 pub const ABANDONED_THREADS: usize = 8;
 
-/// Counts the abandoned threads of one node that have not ended. Shared by all of its workers.
+/// Counters of a node's abandoned threads, shared by all its workers.
 #[derive(Debug, Default)]
 pub struct Abandoned {
     alive: AtomicUsize,
@@ -29,78 +29,75 @@ pub struct Abandoned {
 }
 
 impl Abandoned {
-    /// Abandoned threads that have not ended.
+    /// Returns the number of abandoned threads that are still running.
     pub fn alive(&self) -> usize {
         self.alive.load(SeqCst)
     }
 
-    /// Threads abandoned, ever.
+    /// Returns the total number of threads abandoned.
     pub fn ever(&self) -> u64 {
         self.ever.load(SeqCst)
     }
 
-    /// Times that a worker was left without a thread because of the limit.
+    /// Returns how often the limit left a worker without a thread.
     pub fn refused(&self) -> u64 {
         self.refused.load(SeqCst)
     }
 }
 
-/// How a job ended.
+/// The outcome of a job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Outcome<Resp> {
-    /// With an answer.
     Done(Resp),
-    /// With a panic; the worker went on with fresh state.
+    /// The job panicked, and the worker continued with fresh state.
     Panicked(String),
 }
 
-/// Why a job was not taken; it is handed back.
+/// A failed submission, which returns the job to the caller.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Refused<Req> {
-    /// The queue is full.
     #[error("the worker's queue is full")]
     Full(Req),
-    /// There is no thread: too many were abandoned, or its state could not be made.
+    /// The worker has no thread, because too many were abandoned or its scorer could not be
+    /// created.
     #[error("the worker has no thread")]
     Dead(Req),
 }
 
-/// What an operator sees of a worker.
+/// The status of a worker.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WorkerView {
-    /// Its name.
     pub name: String,
-    /// It has a thread.
+    /// Whether the worker has a thread.
     pub alive: bool,
-    /// Since when it works on one job, if it does.
+    /// The start time of the current job, if any.
     pub busy_since: Option<Duration>,
-    /// How many threads it had before.
+    /// The number of threads that preceded the current one.
     pub generation: u64,
 }
 
-/// What does a job: made anew for every thread and after every panic.
+/// The function that runs jobs. It is recreated for every thread and after every panic.
 pub type Scorer<Req, Resp> = Box<dyn FnMut(Req) -> Resp + Send>;
 
 type Factory<Req, Resp> = Arc<dyn Fn() -> Scorer<Req, Resp> + Send + Sync>;
 type Deliver<Resp> = Arc<dyn Fn(Outcome<Resp>) + Send + Sync>;
 
-/// How a worker is made.
+/// The configuration of a [`ScoringThread`].
 pub struct Settings<Req, Resp> {
-    /// Name of its threads.
+    /// The name of the OS thread.
     pub name: String,
-    /// Jobs that wait in its queue; further ones are refused.
+    /// The queue capacity. Further jobs are refused.
     pub capacity: usize,
-    /// Makes its state.
+    /// Creates the scorer.
     pub factory: Factory<Req, Resp>,
-    /// Takes its outcomes, on the worker's thread; must be quick, and must not drop the worker.
+    /// Receives outcomes on the worker's thread. It must be fast and must not drop the worker.
     pub deliver: Deliver<Resp>,
-    /// For the heartbeat.
+    /// The clock for the heartbeat.
     pub clock: Arc<dyn Clock>,
-    /// The node's count of abandoned threads.
     pub abandoned: Arc<Abandoned>,
 }
 
-/// A thread that scores, can be left behind, and is then replaced.
+/// A scoring thread that can be abandoned and replaced.
 pub struct ScoringThread<Req, Resp> {
     settings: Settings<Req, Resp>,
     mode: Mode<Req, Resp>,
@@ -115,29 +112,29 @@ struct Running<Req> {
 
 type InlineScorer<Req, Resp> = Mutex<Option<Scorer<Req, Resp>>>;
 
-/// How jobs are run.
+/// The execution mode of a worker.
 enum Mode<Req, Resp> {
-    /// On a thread of the worker's own.
+    /// Jobs run on a dedicated thread.
     Thread,
-    /// Where they are submitted, by this scorer; `None` until its factory made it.
+    /// Jobs run on the submitting thread. The scorer is `None` until the factory succeeds.
     Inline(InlineScorer<Req, Resp>),
 }
 
-/// What a thread and its owner both see.
+/// The state shared by a thread and its owner.
 struct Shared {
-    /// Microseconds of the clock plus one when the present job began; 0 when idle.
+    /// The start time of the current job in microseconds plus one, or 0 when idle.
     busy_since: AtomicU64,
-    /// Held while an outcome is delivered, so that none is delivered after the abandonment.
+    /// Locked while an outcome is delivered, so that none is delivered after abandonment.
     life: Mutex<Life>,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Life {
-    /// It has an owner.
+    /// The thread has an owner.
     Attached,
-    /// It was left behind; counted when it was busy then.
+    /// The thread was abandoned. It counts toward the limit if it was busy at the time.
     Abandoned { counted: bool },
-    /// It is no more, or is about to be.
+    /// The thread has exited or is about to.
     Ended,
 }
 
@@ -148,15 +145,16 @@ impl Shared {
 }
 
 impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
-    /// Starts the first thread; without one the worker is down (see [`revive`](Self::revive)).
+    /// Starts the first thread. If that fails, the worker is down until [`revive`](Self::revive)
+    /// succeeds.
     pub fn start(settings: Settings<Req, Resp>) -> Self {
         let mut worker = Self { settings, mode: Mode::Thread, generation: 0, running: None };
         worker.revive();
         worker
     }
 
-    /// A worker without a thread, which does a job while it is submitted: for simulation, where
-    /// everything must happen in one order. It is never busy and cannot be left behind.
+    /// Creates a worker that runs each job during submission, for deterministic simulation. It is
+    /// never busy and has no thread to abandon.
     pub fn inline(settings: Settings<Req, Resp>) -> Self {
         let mode = Mode::Inline(Mutex::new(fresh(&settings.factory)));
         Self { settings, mode, generation: 0, running: None }
@@ -195,7 +193,7 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         Ok(())
     }
 
-    /// Hands a job over. Never waits.
+    /// Submits a job without waiting for queue space.
     pub fn submit(&self, job: Req) -> Result<(), Refused<Req>> {
         if let Mode::Inline(scorer) = &self.mode {
             return self.submit_inline(scorer, job);
@@ -207,23 +205,25 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         })
     }
 
-    /// Since when the present job runs, on the worker's clock. Takes no lock.
+    /// Returns the start time of the current job on the worker's clock. Lock-free.
     pub fn busy_since(&self) -> Option<Duration> {
         let micros = self.running.as_ref()?.shared.busy_since.load(SeqCst);
         micros.checked_sub(1).map(Duration::from_micros)
     }
 
-    /// Leaves the present thread behind with its queued jobs, none of which will be delivered, and
-    /// starts a fresh one. Returns whether there is one: false when too many abandoned threads are
-    /// alive or the operating system gives none, and then the worker stays down until
-    /// [`revive`](Self::revive).
+    /// Abandons the current thread and starts a new one. The outcomes of its running and queued
+    /// jobs are never delivered.
+    ///
+    /// Returns `false` if too many abandoned threads are alive or the OS cannot spawn a thread. The
+    /// worker then stays down until [`revive`](Self::revive) succeeds.
     pub fn abandon(&mut self) -> bool {
         self.leave();
         self.generation += 1;
         self.revive()
     }
 
-    /// Starts a thread if there is none and the limit allows; returns whether there is one.
+    /// Starts a thread if there is none and the limit allows it. Returns whether the worker has a
+    /// thread.
     pub fn revive(&mut self) -> bool {
         if let Mode::Inline(scorer) = &self.mode {
             let mut scorer = scorer.lock().unwrap_or_else(PoisonError::into_inner);
@@ -246,7 +246,6 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
         self.spawn().is_ok()
     }
 
-    /// What an operator sees.
     pub fn view(&self) -> WorkerView {
         let alive = match &self.mode {
             Mode::Thread => self.running.as_ref().is_some_and(|r| *r.shared.life() != Life::Ended),
@@ -262,8 +261,8 @@ impl<Req: Send + 'static, Resp: Send + 'static> ScoringThread<Req, Resp> {
 }
 
 impl<Req, Resp> ScoringThread<Req, Resp> {
-    /// Leaves the thread to itself. An idle one ends at once; a busy one counts as abandoned until
-    /// it does.
+    /// Detaches the thread. An idle thread exits immediately; a busy one counts as abandoned until
+    /// it exits.
     fn leave(&mut self) {
         let Some(Running { jobs, shared }) = self.running.take() else { return };
         let mut life = shared.life();
@@ -276,7 +275,7 @@ impl<Req, Resp> ScoringThread<Req, Resp> {
             }
         }
         drop(life);
-        // With its queue closed the thread ends as soon as its present job does.
+        // Closing the queue makes the thread exit after its current job.
         drop(jobs);
     }
 }
@@ -296,7 +295,7 @@ impl<Req, Resp> fmt::Debug for ScoringThread<Req, Resp> {
     }
 }
 
-/// The thread's own side.
+/// The state owned by the OS thread.
 struct Thread<Req, Resp> {
     shared: Arc<Shared>,
     factory: Factory<Req, Resp>,
@@ -315,7 +314,7 @@ impl<Req, Resp> Thread<Req, Resp> {
             if *life != Life::Attached {
                 break;
             }
-            // Under the lock, so that an owner who leaves knows whether this is a busy thread.
+            // Set under the lock, so that a detaching owner sees whether the thread is busy.
             self.shared.busy_since.store(now + 1, SeqCst);
             drop(life);
             let outcome = run(score, job);
@@ -334,7 +333,7 @@ impl<Req, Resp> Thread<Req, Resp> {
     }
 }
 
-/// Does a job, catching its panic.
+/// Runs a job and catches any panic.
 fn run<Req, Resp>(score: &mut Scorer<Req, Resp>, job: Req) -> Outcome<Resp> {
     match catch_unwind(AssertUnwindSafe(|| score(job))) {
         Ok(answer) => Outcome::Done(answer),
@@ -342,7 +341,7 @@ fn run<Req, Resp>(score: &mut Scorer<Req, Resp>, job: Req) -> Outcome<Resp> {
     }
 }
 
-/// A fresh scorer; none when the factory panics.
+/// Creates a scorer, or returns `None` if the factory panics.
 fn fresh<Req, Resp>(factory: &Factory<Req, Resp>) -> Option<Scorer<Req, Resp>> {
     catch_unwind(AssertUnwindSafe(|| factory())).ok()
 }
@@ -357,7 +356,7 @@ impl<Req, Resp> Drop for Thread<Req, Resp> {
     }
 }
 
-/// The text of a panic.
+/// Extracts the message from a panic payload.
 pub(crate) fn panic_text(panic: &(dyn Any + Send)) -> String {
     let text = panic.downcast_ref::<&str>().map(|s| (*s).to_owned());
     let text = text.or_else(|| panic.downcast_ref::<String>().cloned());

@@ -1,14 +1,14 @@
-//! The port to what people decide, which may change while a run goes on: exceptions, rules.
+//! The port for configuration that can change at runtime, such as rules and exceptions.
 
 use std::sync::Arc;
 
-/// Knows what holds now.
+/// A provider of the latest version of a value.
 pub trait Current<T>: Send + Sync {
-    /// The same `Arc` for as long as nothing changes. Asked for each batch.
+    /// Returns the latest value, which is the same `Arc` until it changes. Called once per batch.
     fn now(&self) -> Arc<T>;
 }
 
-/// The same for as long as it runs.
+/// A provider whose value never changes.
 #[derive(Debug, Default)]
 pub struct Fixed<T>(pub Arc<T>);
 

@@ -1,5 +1,4 @@
-//! A detector actor: one detector of one shard, scoring on a thread of its own that can be left
-//! behind.
+//! The detector actor, which runs one detector of one shard on a dedicated, abandonable thread.
 
 use super::messages::{DetectorMessage, EnsembleMessage};
 use crate::mailbox::{Envelope, Inbox};
@@ -15,29 +14,26 @@ use threat::DetectorKind;
 use threat::limits::SHARD_CREDITS;
 use threat::verdict::Absence;
 
-/// A batch for the thread.
+/// A ticket and the batch to score.
 type Job = (u64, Arc<FeatureBatch>);
-/// What the thread answers.
+/// A ticket and the result of scoring its batch.
 type Answer = (u64, Result<BatchScores, Absence>);
 
-/// The actor.
+/// The actor that runs one detector.
 #[derive(Clone)]
 pub struct Detector {
-    /// Which detector.
     pub kind: DetectorKind,
-    /// Name of its threads: shard and detector.
+    /// The name of the scoring thread, made of the shard and the detector.
     pub name: String,
-    /// Who asks and is answered.
+    /// The ensemble that sends the batches and receives the scores.
     pub ensemble: Inbox<EnsembleMessage>,
-    /// For the thread's heartbeat.
+    /// The clock for the thread's heartbeat.
     pub clock: Arc<dyn Clock>,
-    /// The node's count of threads left behind.
+    /// The node-wide count of abandoned threads.
     pub abandoned: Arc<Abandoned>,
-    /// Planted faults.
+    /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
-    /// Where it scores.
     pub threads: Threads,
-    /// Where it publishes.
     pub observed: Observed<Option<WorkerView>>,
 }
 
@@ -60,7 +56,8 @@ impl Detector {
         };
         start(Settings {
             name: self.name.clone(),
-            // Every batch of the shard may wait here, and one more while the first is worked on.
+            // Room for every in-flight batch of the shard, plus one while the first is being
+            // scored.
             capacity: SHARD_CREDITS + 1,
             factory: Arc::new(move || {
                 let mut scorers = Scorers::new(kind);
@@ -70,8 +67,8 @@ impl Detector {
                 })
             }),
             deliver: Arc::new(move |outcome| {
-                // An ensemble or detector that is gone asks again, or is started over by its
-                // supervisor.
+                // A failed send is safe to ignore: a stopped ensemble or detector is restarted by
+                // its supervisor, or repeats the request.
                 let _gone = match outcome {
                     Outcome::Done((ticket, answer)) => ensemble
                         .send(EnsembleMessage::Answered { ticket, detector: kind, answer })
@@ -95,7 +92,8 @@ impl Actor for Detector {
         myself: ActorRef<Self::Msg>,
         (): (),
     ) -> Result<Self::State, ActorProcessingErr> {
-        // What an earlier incarnation was asked is lost. At the first start nobody listens yet.
+        // Requests to the previous incarnation are lost. On the first start the ensemble is not up
+        // yet, so the send may fail.
         let _first = self.ensemble.send(EnsembleMessage::Lost(self.kind)).is_err();
         let thread = self.thread(&myself, Inbox::new());
         self.observed.publish(Some(thread.view()));
@@ -110,7 +108,7 @@ impl Actor for Detector {
     ) -> Result<(), ActorProcessingErr> {
         let (message, _slip) = envelope.open();
         match message {
-            // Without a thread that can be stuck, one that is does not answer.
+            // Inline mode has no thread that could hang, so simulate a hang by not responding.
             DetectorMessage::Score { .. }
                 if self.threads == Threads::Caller && self.buggify.fires(self.stuck()) => {}
             DetectorMessage::Score { ticket, features } => {
@@ -125,14 +123,15 @@ impl Actor for Detector {
                 thread.abandon();
                 self.observed.publish(Some(thread.view()));
             }
-            // The thread would go on; the actor fails, so that its supervisor counts and decides.
+            // The thread could continue, but failing the actor lets its supervisor count the panic
+            // and apply its policy.
             DetectorMessage::Panicked(why) => return Err(format!("scoring panicked: {why}").into()),
         }
         Ok(())
     }
 }
 
-/// Scores a batch, with whatever faults are planted.
+/// Scores a batch, applying any injected faults.
 fn score(
     scorers: &mut Scorers,
     features: &FeatureBatch,
@@ -158,7 +157,7 @@ fn score(
     Ok(scores)
 }
 
-/// The names of a detector's planted faults: panic, error, busy loop, not a number.
+/// Returns the names of a detector's fault injection points: panic, error, busy loop and NaN.
 pub const fn fault_points(kind: DetectorKind) -> [&'static str; 4] {
     match kind {
         DetectorKind::Forest => ["forest.panic", "forest.error", "forest.stuck", "forest.nan"],

@@ -1,4 +1,5 @@
-//! The ensemble actor of a shard: asks the detectors, waits no longer than its patience, decides.
+//! The ensemble actor of a shard. It fans batches out to the detectors, waits for their scores up
+//! to a timeout, and produces the verdicts.
 
 use super::messages::{Decided, DetectorMessage, EnsembleMessage, Part};
 use super::threats::ThreatsMessage;
@@ -17,50 +18,47 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::DetectorKind;
 
-/// How often it publishes what an operator sees: a glance later is soon enough.
+/// The interval between status updates, which only operators read.
 pub const SHOW_EVERY: Duration = Duration::from_millis(500);
 
-/// Deadlines are looked at so much after they passed, at least: the least that timers tell apart.
+/// The margin by which a deadline check follows the deadline: one tick of the timer's resolution.
 const AFTER: Duration = Duration::from_millis(1);
 
-/// What an operator sees of it.
+/// The published status of an ensemble actor.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct View {
-    /// Parts of batches decided.
+    /// Batch parts for which verdicts were produced.
     pub decided: u64,
-    /// Parts that wait for answers.
+    /// Batch parts waiting for scores.
     pub waiting: usize,
-    /// Threads left behind on this actor's word.
+    /// Threads abandoned at this actor's request.
     pub abandoned: u64,
-    /// The breaker of each detector.
+    /// The circuit breaker of each detector.
     pub breakers: BTreeMap<DetectorKind, breaker::Metrics>,
 }
 
-/// The actor.
+/// The actor that combines detector scores and rule matches into verdicts.
 #[derive(Clone)]
 pub struct EnsembleActor {
-    /// How many false verdicts the user accepts.
+    /// The false positive budget.
     pub budget: Budget,
-    /// How long a detector may make no progress.
+    /// The longest time a detector may go without progress.
     pub patience: Duration,
-    /// When a detector's breaker opens.
+    /// The configuration of each detector's circuit breaker.
     pub breaker: breaker::Settings,
-    /// The detectors.
     pub detectors: BTreeMap<DetectorKind, Inbox<DetectorMessage>>,
-    /// Who gets the verdicts.
+    /// The recipient of the verdicts.
     pub threats: Inbox<ThreatsMessage>,
-    /// For deadlines.
     pub clock: Arc<dyn Clock>,
-    /// Where it publishes.
     pub observed: Observed<View>,
 }
 
-/// Its state.
+/// The state of an [`EnsembleActor`].
 pub struct State {
     gather: Gather<DetectorKind, BatchScores>,
     ensemble: Ensemble,
     parts: BTreeMap<u64, Part>,
-    /// For when it is woken to look at deadlines, if it is.
+    /// The deadline for which a wake-up is scheduled, if any.
     alarm: Option<Duration>,
     inbox: Inbox<EnsembleMessage>,
     view: View,
@@ -85,7 +83,7 @@ impl EnsembleActor {
                     }
                     Effect::Abandon { voter } => {
                         state.view.abandoned += 1;
-                        // A detector that is down has no thread to leave behind.
+                        // A detector that is down has no thread to abandon.
                         let _down = self
                             .detectors
                             .get(&voter)
@@ -98,7 +96,8 @@ impl EnsembleActor {
         Ok(())
     }
 
-    /// Has itself woken when a detector may be late. Nothing wakes it while none has work.
+    /// Schedules a wake-up for the next detector deadline. No timer runs while all detectors are
+    /// idle.
     fn wake(&self, state: &mut State) {
         if state.alarm.is_some() {
             return;
@@ -109,7 +108,7 @@ impl EnsembleActor {
         let inbox = state.inbox.clone();
         tokio::spawn(async move {
             tokio::time::sleep(pause).await;
-            // One that is gone waits for nobody.
+            // A stopped ensemble has no deadlines to check.
             let _gone = inbox.send(EnsembleMessage::Due);
         });
     }
@@ -147,7 +146,8 @@ impl EnsembleActor {
     }
 }
 
-/// Who is to be asked about a part: the voters of its classes, as far as there are models.
+/// Returns the detectors that vote on the event classes in `part`, or none if there is no model
+/// bundle.
 fn asked(part: &Part) -> Vec<DetectorKind> {
     if part.features.bundle.is_none() {
         return Vec::new();

@@ -1,7 +1,8 @@
-//! The features actor of a shard: owns its entities' state, describes dealt batches, matches rules.
+//! The features actor of a shard. It owns the shard's entity state, extracts features from
+//! dispatched batches, and matches rules.
 //!
-//! Rules run here, before any detector is asked, so that no detector's fault can keep them from
-//! running. A panic inside the rule engine costs that batch its matches and is reported.
+//! Rules run before any detector is called, so a failing detector cannot prevent them from running.
+//! A panic in the rule engine is reported and loses only the matches of that batch.
 
 use super::messages::{Deal, EnsembleMessage, FeaturesMessage, Part};
 use crate::losses::{Loss, Losses};
@@ -16,39 +17,36 @@ use serde::Serialize;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::sync::Arc;
 
-/// What an operator sees of it.
+/// The published status of a features actor.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct View {
-    /// Batches described.
+    /// Batches processed.
     pub batches: u64,
-    /// Events described.
+    /// Events processed.
     pub events: u64,
     /// Entities with full windows.
     pub hot: usize,
     /// Entities with compact state.
     pub compact: usize,
-    /// Batches whose rules panicked.
+    /// Batches on which the rule engine panicked.
     pub rule_panics: u64,
-    /// Entries of entities' state that it went on with.
+    /// Entity state entries restored from a checkpoint.
     pub restored: u64,
-    /// Entries that were none, or of another version: their entities begin anew.
+    /// Entries that were invalid or of another version. Their entities start with empty state.
     pub not_restored: u64,
 }
 
-/// The actor.
+/// The actor that extracts features and matches rules.
 #[derive(Clone)]
 pub struct Features {
-    /// How much it remembers.
+    /// The size limits of the entity state.
     pub limits: Limits,
-    /// Who decides.
     pub ensemble: Inbox<EnsembleMessage>,
-    /// Counts what it discards.
     pub losses: Losses,
-    /// Where it publishes.
     pub observed: Observed<View>,
 }
 
-/// Its state.
+/// The state of a [`FeaturesActor`].
 pub struct State {
     featurizer: Featurizer,
     view: View,
@@ -73,7 +71,7 @@ impl Actor for Features {
         match message {
             FeaturesMessage::Deal(deal) => return self.describe(deal, slip, state),
             FeaturesMessage::Take(tell) => {
-                // Whoever asked may be gone.
+                // The caller may have stopped waiting.
                 let _gone = tell.send(state.featurizer.take_changed());
             }
             FeaturesMessage::Restore(pieces) => {
@@ -137,7 +135,7 @@ impl Features {
             read_at: deal.read_at,
             slip,
         };
-        // A batch whose ensemble is gone has no verdict: fail, so that the shard starts over.
+        // Without the ensemble the batch gets no verdicts, so fail and let the shard restart.
         Ok(self
             .ensemble
             .send(EnsembleMessage::Decide(Box::new(part)))

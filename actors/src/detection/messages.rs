@@ -1,7 +1,8 @@
-//! What the actors of the detection path say to each other.
+//! Messages between the actors of the detection pipeline.
 //!
-//! Batches and matrices are shared by reference. The slip of a dealt batch travels with it to the
-//! threats actor: when it is dropped there, the shard's credit goes back to whoever deals.
+//! Batches and feature matrices are shared by reference. The [`MessageGuard`] of a dispatched batch
+//! travels with it to the findings actor. Dropping it there returns the shard's credit to the
+//! dispatcher.
 
 use crate::mailbox::Slip;
 use detection::bundle::Bundle;
@@ -15,106 +16,99 @@ use threat::verdict::Absence;
 use threat::{DetectorKind, EventBatch, Verdict};
 use tokio::sync::oneshot;
 
-/// To a shard's features actor.
+/// A message to a shard's features actor.
 #[derive(Debug)]
 pub enum FeaturesMessage {
-    /// Describe this.
+    /// Extracts features from a batch and matches rules.
     Deal(Deal),
-    /// Tell what changed of entities since this was last asked: between batches, so that it holds
-    /// all that was dealt before and nothing of what comes later. The first one begins the noting
-    /// of changes.
+    /// Requests the entity state that changed since the previous request. It is handled between
+    /// batches, so the reply covers every earlier batch and no later one. The first request enables
+    /// change tracking.
     Take(oneshot::Sender<Vec<Piece>>),
-    /// Go on with what another process remembered of entities.
+    /// Restores entity state checkpointed by another process.
     Restore(Vec<Piece>),
 }
 
-/// A batch on its way to one shard.
+/// A batch dispatched to one shard.
 #[derive(Debug)]
 pub struct Deal {
-    /// The batch; numbered in the order in which the node dealt them.
+    /// The batch, numbered in the node's dispatch order.
     pub batch: Arc<EventBatch>,
-    /// What the node knows around each of its events.
+    /// The cross-shard context of each event.
     pub around: Arc<Vec<Around>>,
-    /// What the node-wide tables discarded since the last deal; one shard gets it, to count it.
+    /// The losses of the node-wide tables since the last dispatch. Only one shard receives them, so
+    /// they are counted once.
     pub discarded: TableLosses,
-    /// The events of this shard.
+    /// The indices of the events that belong to this shard.
     pub rows: Vec<u32>,
-    /// Shards that get a part of this batch.
+    /// The number of shards that receive a part of this batch.
     pub parts: usize,
-    /// The models to use for it.
     pub bundle: Option<Arc<Bundle>>,
-    /// The rules to match.
     pub rules: Arc<RuleSet>,
-    /// When it was read, on the node's clock.
+    /// The time at which the batch was read, on the node's monotonic clock.
     pub read_at: Duration,
 }
 
-/// A part of a batch with its features and rule matches.
+/// One shard's part of a batch, with its features and rule matches.
 #[derive(Debug)]
 pub struct Part {
-    /// The features.
     pub features: Arc<FeatureBatch>,
-    /// What rules matched, for each row.
+    /// The rule matches of each row.
     pub matched: Vec<Matched>,
-    /// Shards that got a part of this batch.
+    /// The number of shards that receive a part of this batch.
     pub parts: usize,
-    /// When the batch was read.
+    /// The time at which the batch was read, on the node's monotonic clock.
     pub read_at: Duration,
-    /// The shard's credit.
+    /// Holds the shard's credit.
     pub slip: Slip,
 }
 
-/// To a shard's ensemble actor.
+/// A message to a shard's ensemble actor.
 #[derive(Debug)]
 pub enum EnsembleMessage {
-    /// Decide on this.
     Decide(Box<Part>),
-    /// A detector answered.
+    /// A detector's response.
     Answered {
-        /// The batch.
+        /// The sequence number of the batch.
         ticket: u64,
-        /// The detector.
         detector: DetectorKind,
-        /// Its answer.
         answer: Result<BatchScores, Absence>,
     },
-    /// A detector went down, or came up anew: what it was asked before is lost.
+    /// A detector stopped or restarted, so its pending requests are lost.
     Lost(DetectorKind),
     /// A deadline may have passed.
     Due,
-    /// Publish what an operator sees.
+    /// Publishes the actor's status.
     Show,
 }
 
-/// To a detector actor.
+/// A message to a detector actor.
 #[derive(Debug)]
 pub enum DetectorMessage {
-    /// Score this.
     Score {
-        /// The batch.
+        /// The sequence number of the batch.
         ticket: u64,
-        /// Its features.
         features: Arc<FeatureBatch>,
     },
-    /// The thread is stuck: leave it behind.
+    /// Abandons the scoring thread because it is stuck.
     Abandon,
-    /// The thread panicked.
+    /// The scoring thread panicked.
     Panicked(String),
 }
 
-/// A decided part of a batch, to the threats actor.
+/// One shard's part of a batch with its verdicts, as sent to the findings actor.
 #[derive(Debug)]
 pub struct Decided {
     /// The features, for explanations and learning.
     pub features: Arc<FeatureBatch>,
-    /// A verdict for each row.
+    /// One verdict per row.
     pub verdicts: Vec<Verdict>,
-    /// What correlations want to know, by row.
+    /// The input to correlation rules, per row.
     pub correlations: Vec<Option<CorrelationInput>>,
-    /// Shards that got a part of this batch.
+    /// The number of shards that receive a part of this batch.
     pub parts: usize,
-    /// When the batch was read.
+    /// The time at which the batch was read, on the node's monotonic clock.
     pub read_at: Duration,
-    /// The shard's credit.
+    /// Holds the shard's credit.
     pub slip: Slip,
 }

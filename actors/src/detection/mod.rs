@@ -1,11 +1,13 @@
-//! The detection path as actors: per shard features, detectors and the ensemble; per node the
-//! threats actor, which sees every verdict in the order of the batches.
+//! The detection pipeline as actors. Each shard has a features actor, detector actors and an
+//! ensemble actor. Each node has one findings actor, which processes all verdicts in batch order.
 //!
 //! ```text
-//! dealer ─credits─> features ──> ensemble ⇄ detector[kind] (a thread each; can be left behind)
-//!                                   └─────> threats (re-sequenced) ──> store, outputs, learning
+//! dispatcher ─credits─> features ──> ensemble ⇄ detector[kind] (one abandonable thread each)
+//!                                       └─────> findings (re-sequenced) ──> store, outputs, learning
 //! ```
-//! What is decided is in `detection` and `flow`; here are mailboxes and the performing of effects.
+//!
+//! The decision logic is in the `detection` and `flow` crates. This module only passes messages and
+//! executes effects.
 
 pub mod current;
 pub mod detector;

@@ -1,8 +1,8 @@
-//! The model host: the bundle in use, and the one that is being made.
+//! The model host, which holds the active bundle and the one being trained.
 //!
-//! A bundle is taken up at a batch boundary that is fixed when its training begins, so that for a
-//! source that can wait the same input gives the same verdicts however long training takes. A
-//! source that cannot wait takes the bundle up as soon as it is there.
+//! A new bundle is adopted at a batch boundary that is fixed when its training starts. For a source
+//! that can wait, the same input therefore yields the same verdicts however long training takes. A
+//! source that cannot wait adopts the bundle as soon as it is ready.
 
 use crate::ports::{self, BoxFuture};
 use detection::block::Block;
@@ -14,38 +14,41 @@ use threat::EventClass;
 use threat::Label;
 use tokio::sync::watch;
 
-/// Keeps bundles by their hash, where `watchfire explain` finds them again.
+/// Stores bundles by hash, so that `watchfire explain` can load them later.
 pub trait BundleKeeper: Send + Sync {
-    /// Durable when ready.
+    /// Stores `bundle`, which is durable once the future resolves.
     fn keep(&self, bundle: Arc<Bundle>) -> BoxFuture<'_, Result<(), ports::Error>>;
 }
 
-/// Batches between the start of a training and the use of its bundle, and the most that a patient
-/// source deals ahead of the verdicts while a training may begin, so that the boundary is always
-/// ahead and is the same for any number of shards.
+/// The number of batches between the start of a training run and the adoption of its bundle.
+///
+/// While training may start, a source that can wait also dispatches at most this many batches ahead
+/// of the verdicts. The adoption boundary is thus always in the future and independent of the shard
+/// count.
 pub const ADOPTION: u64 = 16;
 
 #[derive(Clone, Debug, Default)]
 struct State {
     current: Option<Arc<Bundle>>,
-    /// The last one that was made, before labels taught it.
+    /// The latest trained bundle, before labels were applied.
     trained: Option<Arc<Bundle>>,
-    /// What is used in its place, on the word of the cluster.
+    /// The bundle assigned by the cluster, which overrides `current`.
     assigned: Option<Arc<Bundle>>,
-    /// What labels made of a bundle, by the id of that one.
+    /// The ID of a base bundle and the result of applying labels to it.
     taught: Option<(u64, Arc<Bundle>)>,
-    /// Batch from which a bundle in the making is to be used.
+    /// The batch from which the bundle in training is used.
     due: Option<u64>,
     made: Option<Arc<Bundle>>,
-    /// Batches judged, while models learn from them.
+    /// The number of settled batches, if online learning is enabled.
     settled: Option<u64>,
-    /// No training begins before so many events are judged.
+    /// No training starts before this many events have been scored.
     quiet_until: u64,
     failures: u64,
 }
 
 impl State {
-    /// Whether the bundle for a batch is known and here, when so many events came before it.
+    /// Returns whether the bundle for batch `sequence`, which follows `events` events, is
+    /// determined and available.
     fn is_ready(&self, sequence: u64, events: u64) -> bool {
         let near = self.settled.is_none_or(|next| sequence < next + ADOPTION);
         let here = self.due.is_none_or(|due| sequence < due) || self.made.is_some();
@@ -53,43 +56,43 @@ impl State {
     }
 }
 
-/// Shared by the dealer and whoever trains. Cheap to clone.
+/// The bundle state shared by the dispatcher and the trainer. Cheap to clone.
 #[derive(Clone, Debug)]
 pub struct ModelHost {
     state: Arc<watch::Sender<State>>,
 }
 
 impl ModelHost {
-    /// Starts with a bundle, or learning.
+    /// Creates a host with an optional initial bundle.
     pub fn new(bundle: Option<Arc<Bundle>>) -> Self {
         let state = State { current: bundle, ..State::default() };
         Self { state: Arc::new(watch::Sender::new(state)) }
     }
 
-    /// The same, when the batches that are judged teach the next bundle.
+    /// Creates a host whose next bundle is trained on the scored batches.
     pub fn learning(bundle: Option<Arc<Bundle>>) -> Self {
         let state = State { current: bundle, settled: Some(0), ..State::default() };
         Self { state: Arc::new(watch::Sender::new(state)) }
     }
 
-    /// All batches before this one are judged, and what follows from them is announced. No
-    /// further training begins before `quiet_until` events are judged.
+    /// Records that all batches before `next` are settled and that any training they trigger is
+    /// announced. No further training starts before `quiet_until` events have been scored.
     pub fn settled(&self, next: u64, quiet_until: u64) {
         self.state.send_modify(|s| (s.settled, s.quiet_until) = (Some(next), quiet_until));
     }
 
-    /// The last bundle that was made, as it was before labels taught it: the next one goes on from
-    /// there.
+    /// Returns the latest trained bundle, before labels were applied. The next training run
+    /// continues from it.
     pub fn trained(&self) -> Option<Arc<Bundle>> {
         self.state.borrow().trained.clone()
     }
 
-    /// Says which bundle was made last.
+    /// Sets the bundle from which the next training run continues.
     pub fn train_after(&self, trained: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.trained = trained);
     }
 
-    /// The bundle in use.
+    /// Returns the active bundle.
     pub fn current(&self) -> Option<Arc<Bundle>> {
         let untaught = self.untaught()?;
         let state = self.state.borrow();
@@ -97,58 +100,61 @@ impl ModelHost {
         Some(taught.map_or(untaught, |(_, taught)| Arc::clone(taught)))
     }
 
-    /// The bundle in use, as it was before [`Self::teach`].
+    /// Returns the active bundle without the effect of [`Self::set_labeled`].
     pub fn untaught(&self) -> Option<Arc<Bundle>> {
         let state = self.state.borrow();
         state.assigned.as_ref().or(state.current.as_ref()).cloned()
     }
 
-    /// The id of the bundle that labels made this one of, or its own.
+    /// Returns the ID of the base bundle from which bundle `id` was derived by applying labels, or
+    /// `id` itself.
     pub fn untaught_id(&self, id: u64) -> u64 {
         let state = self.state.borrow();
         let taught = state.taught.as_ref().filter(|(_, taught)| taught.id() == id);
         taught.map_or(id, |(of, _)| *of)
     }
 
-    /// Uses what labels made of the bundle of this id in its place, from the next batch on; or that
-    /// bundle itself again.
+    /// Uses `labeled` in place of the bundle `base` from the next batch on. `None` reverts to the
+    /// base bundle.
     pub fn teach(&self, of: u64, taught: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.taught = taught.map(|taught| (of, taught)));
     }
 
-    /// What would be in use if nothing were assigned.
+    /// Returns the bundle that would be active if none were assigned.
     pub fn own(&self) -> Option<Arc<Bundle>> {
         self.state.borrow().current.clone()
     }
 
-    /// Uses a bundle from the next batch on, or what was learnt here again. While one is assigned,
-    /// nothing new is learnt, and a bundle that is being made waits for it to be taken away.
+    /// Activates `bundle` from the next batch on. `None` reverts to the locally trained bundle.
+    ///
+    /// While a bundle is assigned, no training starts, and a bundle already in training stays
+    /// inactive until the assignment ends.
     pub fn assign(&self, bundle: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| s.assigned = bundle);
     }
 
-    /// Whether somebody else says what is used.
+    /// Returns whether an assigned bundle overrides the local one.
     pub fn is_assigned(&self) -> bool {
         self.state.borrow().assigned.is_some()
     }
 
-    /// Trainings that made no bundle.
+    /// Returns the number of training runs that produced no bundle.
     pub fn failures(&self) -> u64 {
         self.state.borrow().failures
     }
 
-    /// A bundle is being made, or waits to be used.
+    /// Returns whether a bundle is in training or awaiting adoption.
     pub fn pending(&self) -> bool {
         let state = self.state.borrow();
         state.due.is_some() || state.made.is_some()
     }
 
-    /// Announces that a bundle is being made and is to be used from batch `due` on.
+    /// Announces that a bundle is in training and will be used from batch `due` on.
     pub fn announce(&self, due: u64) {
         self.state.send_modify(|s| s.due = Some(due));
     }
 
-    /// The training that was announced has ended.
+    /// Completes the announced training run. `None` means that it failed.
     pub fn finish(&self, bundle: Option<Arc<Bundle>>) {
         self.state.send_modify(|s| {
             s.failures += u64::from(bundle.is_none());
@@ -159,20 +165,21 @@ impl ModelHost {
         });
     }
 
-    /// Whether a patient source may deal batch `sequence`, after so many `events`.
+    /// Returns whether a source that can wait may dispatch batch `sequence`, which follows `events`
+    /// events.
     pub fn is_ready(&self, sequence: u64, events: u64) -> bool {
         self.state.borrow().is_ready(sequence, events)
     }
 
-    /// Waits for that. All batches before it have to be on their way.
+    /// Waits until [`Self::is_ready`] holds. All earlier batches must have been dispatched.
     pub async fn ready(&self, sequence: u64, events: u64) {
         let mut changes = self.state.subscribe();
-        // The sender lives in `self`, so the wait ends with a state that is ready.
+        // `self` owns the sender, so the wait can only end in a ready state.
         let _ended = changes.wait_for(|s| s.is_ready(sequence, events)).await.is_err();
     }
 
-    /// The bundle for batch `sequence`. A patient source takes a new one when it is due, the others
-    /// as soon as it is there.
+    /// Returns the bundle for batch `sequence`. A source that can wait adopts a new bundle at its
+    /// announced boundary; other sources adopt it as soon as it is ready.
     pub fn bundle_for(&self, sequence: u64, patient: bool) -> Option<Arc<Bundle>> {
         self.state.send_if_modified(|s| {
             let take = s.made.is_some() && s.due.is_none_or(|due| !patient || sequence >= due);
@@ -186,27 +193,26 @@ impl ModelHost {
     }
 }
 
-/// Who makes bundles of what is watched.
+/// The dependencies for training bundles on observed events.
 #[derive(Clone)]
 pub struct Learner {
-    /// Who uses them.
     pub host: ModelHost,
-    /// Who keeps them.
     pub keeper: Arc<dyn BundleKeeper>,
-    /// Of every training.
+    /// The random seed of every training run.
     pub seed: u64,
-    /// What analysts said: taught to every bundle.
+    /// Analyst labels, which are applied to every bundle.
     pub labels: Arc<[Label]>,
 }
 
-/// Trains on a thread of its own and hands the result to the host.
+/// Trains a bundle on a blocking thread and passes the result to the host.
 pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Settings) {
     let Learner { host, keeper, labels, .. } = learner;
     let before = host.trained();
     tokio::spawn(async move {
         let made = tokio::task::spawn_blocking(move || {
             let bundle = learning::train(&blocks, &settings, before.as_deref())?;
-            // What is used is what a later `explain` will load: the decoded, self-tested bytes.
+            // Use exactly the bundle that `explain` will load later: the decoded, self-tested
+            // bytes.
             let bytes = bundle.encode().map_err(learning::Error::from)?;
             Bundle::decode(&bytes).map_err(learning::Error::from)
         })
@@ -236,10 +242,10 @@ pub fn train(learner: Learner, blocks: BTreeMap<EventClass, Block>, settings: Se
     });
 }
 
-/// Keeps a bundle as it was trained, and after what labels teach it; gives the one to be used.
+/// Stores a bundle both as trained and with `labels` applied, and returns the version to use.
 ///
 /// # Errors
-/// When it cannot be kept.
+/// Fails if a bundle cannot be stored.
 pub async fn keep(
     keeper: &dyn BundleKeeper,
     bundle: Arc<Bundle>,

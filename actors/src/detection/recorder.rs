@@ -1,57 +1,57 @@
-//! The port through which judged batches become durable and leave the node.
+//! The port through which scored batches are persisted and published.
 
 use crate::ports::{BoxFuture, Error};
 use std::collections::BTreeMap;
 use threat::exception::{ExceptionId, Hidden};
 use threat::{Counted, Example, SourceId, Threat, ThreatId, Timestamp};
 
-/// One judged batch: the proof that each of its events has a verdict.
+/// The receipt for one scored batch, which proves that each of its events has a verdict.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Accounted {
-    /// Its source.
     pub source: SourceId,
-    /// The segment of the source: a followed log is a chain of files.
+    /// The segment of the source. A followed log is a chain of files, one per segment.
     pub segment: u64,
-    /// The segment's offset after it.
+    /// The offset in the segment after this batch.
     pub end_offset: u64,
-    /// Events judged.
+    /// The number of events scored.
     pub events: u64,
-    /// Those of them that are threats, by their place in the batch.
+    /// The batch indices of the events that were flagged.
     pub threats: Vec<u32>,
-    /// The threats that those became part of, with the event's place in the batch. Of one for
-    /// which there was no room there is nothing.
+    /// The finding that each flagged event was folded into, with the event's batch index. Events
+    /// rejected by a full finding table are omitted.
     pub folded: Vec<(ThreatId, u32)>,
-    /// Hash of all verdicts, in event order.
+    /// The hash of all verdicts, in event order.
     pub verdicts: u64,
 }
 
-/// Everything since the last record. Sources' positions, counts and threats move together.
+/// All results since the previous record. Source positions, counts and findings are committed
+/// atomically.
 #[derive(Clone, Debug, Default)]
 pub struct Record {
-    /// Where every source stands, by name.
+    /// The checkpoint of each source, by name.
     pub checkpoints: BTreeMap<String, Vec<u8>>,
-    /// The batches, in order.
+    /// The batch receipts, in order.
     pub accounted: Vec<Accounted>,
-    /// Threats that changed, whole, those that are new named in `new`.
+    /// The full state of each finding that changed, including those listed in `new`.
     pub threats: Vec<Threat>,
-    /// Threats that were not known before.
+    /// The findings created since the previous record.
     pub new: Vec<ThreatId>,
-    /// Threats whose hour is over; whole, and no longer held open.
+    /// The full state of each finding that was closed because its hour ended.
     pub closed: Vec<Threat>,
-    /// Examples of threats, with their number.
+    /// Example events, with their index within the finding.
     pub examples: Vec<(ThreatId, u32, Example)>,
-    /// What there was in each hour of event time, by source.
+    /// Counts per source and hour of event time.
     pub hours: BTreeMap<(SourceId, i64, Counted), u64>,
-    /// What exceptions hid.
+    /// The matches suppressed by each exception.
     pub hidden: BTreeMap<ExceptionId, Hidden>,
-    /// The greatest event time so far: what was closed, was closed by it.
+    /// The event-time watermark, which determined the findings in `closed`.
     pub newest: Option<Timestamp>,
-    /// The last record of a run.
+    /// Whether this is the last record of the run.
     pub last: bool,
 }
 
-/// Makes records durable, in order, and sends out what they say.
+/// Persists records in order and publishes their contents.
 pub trait Recorder: Send + Sync {
-    /// Durable when ready; an error ends the node.
+    /// Persists `record`, which is durable once the future resolves. An error stops the node.
     fn record(&self, record: Record) -> BoxFuture<'_, Result<(), Error>>;
 }

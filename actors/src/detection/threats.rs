@@ -1,4 +1,4 @@
-//! The threats actor of a node: every verdict passes here, in the order of the batches.
+//! The findings actor of a node, which processes every verdict in batch order.
 
 use super::current::Current;
 use super::messages::Decided;
@@ -24,48 +24,45 @@ use threat::verdict::Absence;
 use threat::{SourceNames, Threat, ThreatId, Timestamp, Verdict, VerdictSource};
 use tokio::sync::oneshot;
 
-/// Verdict latencies kept to tell percentiles from: the latest minute at 100 batches a second.
+/// The number of latency samples retained for percentiles: one minute at 100 batches per second.
 const LATENCIES: usize = 6_000;
 
-/// Where all sources stand after a batch, by name; rides with the batch that completes it.
+/// The checkpoint of every source, by name, at a batch boundary.
 pub type Barrier = Arc<BTreeMap<String, Vec<u8>>>;
 
-/// To the threats actor.
+/// A message to the findings actor.
 pub enum ThreatsMessage {
-    /// A decided part of a batch.
+    /// One shard's verdicts for a batch.
     Decided(Box<Decided>),
-    /// Before the batch of this number all sources stand so: record it.
+    /// Writes a record with these checkpoints once all batches before this sequence number are
+    /// settled.
     Barrier(u64, Barrier),
-    /// From the batch of this number on shards match these rules.
+    /// The shards match these rules from this sequence number on.
     Rules(u64, Arc<RuleSet>),
-    /// No batch from this number on will come: record, and tell all.
+    /// The input ends before this sequence number. Writes the last record and replies with the
+    /// summary.
     Finish(u64, oneshot::Sender<Final>),
 }
 
-/// What a run found.
+/// The results of a completed run.
 pub struct Final {
-    /// The counts.
     pub tally: Tally,
-    /// All threats that are open.
+    /// All open findings.
     pub threats: Vec<Threat>,
-    /// Rows that models could learn from so far, of the class with most.
+    /// The number of training rows collected for the event class that has the most.
     pub learnt_rows: u64,
-    /// Verdicts that found no room as threats.
+    /// Verdicts rejected because the finding table was full.
     pub turned_away: u64,
-    /// From read to verdict.
+    /// The latency from read to verdict.
     pub latency: Latency,
 }
 
-/// Milliseconds from read to verdict over the latest batches.
+/// Percentiles of the read-to-verdict latency of recent batches, in milliseconds.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Latency {
-    /// Half of the batches took no longer.
     pub p50: f64,
-    /// 95 in 100.
     pub p95: f64,
-    /// 99 in 100.
     pub p99: f64,
-    /// All of them.
     pub max: f64,
 }
 
@@ -81,61 +78,56 @@ impl Latency {
     }
 }
 
-/// What an operator sees of it.
+/// The published status of the findings actor.
 #[derive(Clone, Copy, Debug, Default, Serialize)]
 pub struct View {
-    /// Events judged.
+    /// Events scored.
     pub events: u64,
-    /// Those that are threats.
+    /// Events flagged.
     pub threats: u64,
-    /// Threats held open.
+    /// Open findings.
     pub open: usize,
-    /// Batches judged.
+    /// Batches settled.
     pub batches: u64,
     /// Records written.
     pub records: u64,
 }
 
-/// The actor.
+/// The actor that folds verdicts into findings, triggers training and writes records.
 #[derive(Clone)]
 pub struct Threats {
-    /// The rules of the first batch, for correlations.
+    /// The rules for the first batch, used for correlations.
     pub rules: Arc<dyn Current<RuleSet>>,
-    /// How many false verdicts the user accepts.
+    /// The false positive budget.
     pub budget: detection::calibration::Budget,
-    /// Names of the sources, by id.
     pub sources: SourceNames,
-    /// Threats found before, to go on with.
+    /// Findings to resume from an earlier run.
     pub known: Vec<Threat>,
-    /// Gives threats up when their hour is over: for runs without an end.
+    /// Whether to close findings when their hour ends, as unbounded runs must.
     pub closes: bool,
-    /// Where bundles are; `None` when nothing is to be learnt.
+    /// The trainer, or `None` if online learning is disabled.
     pub learns: Option<Learner>,
-    /// What is not to be reported.
+    /// The exceptions that suppress findings.
     pub exceptions: Arc<dyn Current<Exceptions>>,
-    /// Makes records durable.
     pub recorder: Arc<dyn Recorder>,
-    /// Sees the verdicts as they come.
+    /// Observes verdicts as they arrive.
     pub watch: Arc<dyn Watch>,
-    /// For latencies.
     pub clock: Arc<dyn Clock>,
-    /// Counts what it discards.
     pub losses: Losses,
-    /// Where it publishes.
     pub observed: Observed<View>,
 }
 
-/// Its state.
+/// The state of a [`FindingsActor`].
 pub struct State {
     judgement: Judgement,
-    /// The losses of `judgement` that are counted already.
+    /// The losses of `aggregator` that have already been counted.
     counted: JudgementLosses,
     sample: Sample,
     plan: Plan,
-    /// The batch from which the last bundle that was announced is used.
+    /// The batch from which the last announced bundle is used.
     adopted: u64,
     barriers: BTreeMap<u64, Barrier>,
-    /// Rules by the batch from which they hold.
+    /// Rule sets, keyed by the first batch they apply to.
     rules: BTreeMap<u64, Arc<RuleSet>>,
     record: Record,
     examples: BTreeMap<ThreatId, u32>,
@@ -155,7 +147,7 @@ fn lacks_models(verdict: &Verdict) -> bool {
 }
 
 impl Threats {
-    /// Counts what the judgement has discarded since the last call.
+    /// Counts the data that the aggregator has discarded since the last call.
     fn count_losses(&self, state: &mut State) {
         let now = state.judgement.losses();
         let before = std::mem::replace(&mut state.counted, now);
@@ -189,14 +181,15 @@ impl Threats {
                 correlation,
             })
             .collect();
-        // The credit goes back when the batch is settled, so that parts waiting for a slower shard
-        // stay bounded too.
+        // Hold the credit until the whole batch is settled, so that the parts waiting for a slower
+        // shard are bounded too.
         let last = batch.sequence + batch.joined.len().saturating_sub(1) as u64;
         state.slips.push_back((last, slip));
         state.read_at.insert(last, read_at);
         state.judgement.exceptions = self.exceptions.now();
         state.judgement.push(&batch, parts, judged);
-        // One by one: a record between two batches must not hold threats of the later one.
+        // Settle one batch at a time: a record written between two batches must not contain
+        // findings from the later one.
         loop {
             if let Some(rules) = state.rules.remove(&state.next) {
                 state.judgement.use_rules(&rules);
@@ -223,7 +216,8 @@ impl Threats {
         view.events += events;
         view.threats += settled.threats.len() as u64;
         view.batches += 1;
-        // A log whose clock is years ahead must not end the hours of all others.
+        // Cap event time at wall time, so that a log with a clock far ahead cannot close the
+        // findings of all other logs.
         let latest = settled.latest.map(|latest| latest.min(self.clock.wall()));
         state.newest = state.newest.max(latest);
         state.record.accounted.push(Accounted {
@@ -269,7 +263,8 @@ impl Threats {
         for (features, place) in lessons {
             state.sample.add_row(&features, place);
         }
-        // The same for any number of shards: a patient dealer has taken up the last one by then.
+        // This is independent of the shard count: a waiting dispatcher has adopted the previous
+        // bundle by then.
         let ready = sequence >= state.adopted && !host.pending() && !host.is_assigned();
         if ready && state.plan.due(&state.sample) {
             state.adopted = sequence + ADOPTION;
@@ -280,7 +275,7 @@ impl Threats {
             let settings = Settings { seed: learner.seed, version, origin, class_rows };
             train(learner.clone(), state.sample.blocks(), settings);
         }
-        // After the announcement: whoever deals may go on only when it is known.
+        // This must follow the announcement, because it allows the dispatcher to proceed.
         host.settled(
             sequence + 1,
             state.view.events.saturating_add(state.plan.lacks(&state.sample)),
@@ -301,7 +296,7 @@ impl Threats {
         if self.closes
             && let Some(newest) = state.newest
         {
-            // Nobody goes on with them after the end.
+            // The last record skips the grace period, because no more events will arrive.
             let now = if last { Duration::MAX } else { self.clock.now() };
             record.closed = state.judgement.folder.close(newest, now);
             state.judgement.forget(record.closed.iter().map(|t| t.id));
@@ -311,7 +306,7 @@ impl Threats {
         }
         state.view.records += 1;
         self.watch.gathered(&mut state.judgement.tally.digest);
-        // What is not durable is not acknowledged; storage that fails ends the node.
+        // Nothing is acknowledged before it is durable. A storage failure stops the node.
         Ok(self.recorder.record(record).await.map_err(|e| e.to_string())?)
     }
 
@@ -330,7 +325,7 @@ impl Threats {
             turned_away: state.judgement.folder.losses().refused,
             latency: Latency::of(&state.latencies),
         };
-        // Whoever asked may have gone; the record is written all the same.
+        // The caller may have stopped waiting. The record is written regardless.
         let _gone = reply.send(told).is_err();
         Ok(())
     }
@@ -353,7 +348,7 @@ impl Actor for Threats {
             barriers: BTreeMap::new(),
             rules: BTreeMap::new(),
             record: Record::default(),
-            // The first examples of these are stored already.
+            // The first examples of resumed findings are already stored.
             examples: self.known.iter().map(|t| (t.id, FIRST_EXAMPLES as u32)).collect(),
             slips: VecDeque::new(),
             latencies: VecDeque::new(),

@@ -1,4 +1,4 @@
-//! Who looks at verdicts as they are made, beside what is done with them.
+//! Hooks for observing verdicts without affecting their processing.
 
 use detection::features::FeatureBatch;
 use detection::tally::Digest;
@@ -6,17 +6,19 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::Verdict;
 
-/// Sees each part of a batch with its verdicts. It is called on the way of every event: what takes
-/// time is done elsewhere, and what has no room there is left out.
+/// An observer of each batch part and its verdicts.
+///
+/// It runs on the hot path. Implementations must move slow work elsewhere and drop it when their
+/// queue is full.
 pub trait Watch: Send + Sync {
-    /// These rows got these verdicts, so long after they were read.
+    /// Observes the verdicts for `features`, produced `latency` after the batch was read.
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration);
 
-    /// This was gathered of new devices, and may be taken away. It is called with each record.
+    /// Offers the digest of new devices, which the observer may drain. Called once per record.
     fn gathered(&self, _digest: &mut Digest) {}
 }
 
-/// Nobody looks.
+/// An observer that does nothing.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Nobody;
 
@@ -24,7 +26,7 @@ impl Watch for Nobody {
     fn decided(&self, _: &Arc<FeatureBatch>, _: &[Verdict], _: Duration) {}
 }
 
-/// Several look, one after the other.
+/// Calls each observer in order.
 impl<const N: usize> Watch for [Arc<dyn Watch>; N] {
     fn decided(&self, features: &Arc<FeatureBatch>, verdicts: &[Verdict], took: Duration) {
         self.iter().for_each(|watch| watch.decided(features, verdicts, took));

@@ -17,12 +17,12 @@ macro_rules! losses {
                 match self { $(Self::$variant => $name,)* }
             }
 
-            /// Returns what is counted, as a plural noun phrase.
+            /// Returns a plural noun phrase that describes the counted items.
             pub const fn what(self) -> &'static str {
                 match self { $(Self::$variant => $what,)* }
             }
 
-            /// Returns what the operator should do.
+            /// Returns the recommended operator action.
             pub const fn advice(self) -> &'static str {
                 match self { $(Self::$variant => $advice,)* }
             }

@@ -1,4 +1,5 @@
-//! Credits around an [`Inbox`]: taken by the sender, returned after handling.
+//! Credit-based backpressure for an [`Inbox`]. The sender takes a credit, and handling the message
+//! returns it.
 
 use super::{Inbox, Refused};
 use flow::credits::Credits;
@@ -18,8 +19,8 @@ impl Pool {
     }
 }
 
-/// A credit that is out. Dropped, it comes back: as handled when its message was sent, else as
-/// refused.
+/// A credit taken from the pool. Dropping it returns it, counted as handled if its message was sent
+/// and as refused otherwise.
 #[derive(Debug)]
 pub(super) struct Taken {
     pool: Arc<Pool>,
@@ -51,8 +52,8 @@ impl Drop for Taken {
     }
 }
 
-/// A credit in the hands of a sender that has yet to make its message: a source takes one before
-/// it reads. Dropped unused, it counts as refused.
+/// A credit reserved before its message exists, as a source does before it reads. If dropped
+/// unused, it counts as refused.
 #[derive(Debug)]
 #[must_use = "a credit that is dropped goes back"]
 pub struct Credit<M> {
@@ -61,13 +62,14 @@ pub struct Credit<M> {
 }
 
 impl<M: Send + 'static> Credit<M> {
-    /// Sends, or hands the message back when the actor is down.
+    /// Sends `message`, or returns it if the actor is down.
     pub fn send(self, message: M) -> Result<(), Refused<M>> {
         let sent = self.inbox.send_with(message, Some(self.taken));
         sent.map_err(|(message, _)| Refused::Down(message))
     }
 
-    /// Sends, waiting while the actor is down. Waits for ever if it never comes back.
+    /// Sends `message`, waiting while the actor is down. Never completes if the actor is not
+    /// restarted.
     pub async fn send_when_up(self, mut message: M) {
         let mut incarnations = self.inbox.incarnations();
         let mut taken = Some(self.taken);
@@ -77,7 +79,7 @@ impl<M: Send + 'static> Credit<M> {
                 Ok(()) => return,
                 Err(back) => (message, taken) = back,
             }
-            // Cannot fail: the inbox that this holds keeps the sending half alive.
+            // Cannot fail, because `self.inbox` owns the sender.
             if incarnations.changed().await.is_err() {
                 return;
             }
@@ -85,8 +87,7 @@ impl<M: Send + 'static> Credit<M> {
     }
 }
 
-/// A reference whose senders are held back: at most so many messages are ahead of their handling,
-/// over all clones.
+/// An actor reference with backpressure. All clones share one limit on in-flight messages.
 #[derive(Debug)]
 pub struct CreditedRef<M> {
     inbox: Inbox<M>,
@@ -110,19 +111,18 @@ impl<M: Send + 'static> CreditedRef<M> {
         Credit { inbox: self.inbox.clone(), taken }
     }
 
-    /// Sends if a credit is free, else refuses and counts it.
+    /// Sends `message` if a credit is free. Otherwise returns it and counts the refusal.
     pub fn try_send(&self, message: M) -> Result<(), Refused<M>> {
-        // Not in the `if`: its lock would be held while a refused credit comes back.
+        // A separate statement, so that the lock is released before a refused credit is returned.
         let free = self.pool.credits().try_take();
         if free { self.credit().send(message) } else { Err(Refused::NoCredit(message)) }
     }
 
-    /// Waits for a credit: for a sender that reads no more of its source until it has one. A
-    /// caller that gives up waiting leaves no trace.
+    /// Waits for a credit, for senders that pause their source until they have one. Cancel safe.
     pub async fn acquire(&self) -> Credit<M> {
         loop {
             let mut returned = pin!(self.pool.returned.notified());
-            // Registered before the look, so that a credit which comes back after it wakes us.
+            // Register before checking, so that a credit returned after the check wakes this task.
             returned.as_mut().enable();
             let free = self.pool.credits().take_or_wait();
             if free {
@@ -137,12 +137,11 @@ impl<M: Send + 'static> CreditedRef<M> {
         self.acquire().await.send_when_up(message).await;
     }
 
-    /// The account of the credits at this moment.
+    /// Returns a snapshot of the credit accounting.
     pub fn credits(&self) -> Credits {
         *self.pool.credits()
     }
 
-    /// The counted reference below.
     pub const fn inbox(&self) -> &Inbox<M> {
         &self.inbox
     }

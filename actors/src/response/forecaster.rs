@@ -1,8 +1,9 @@
-//! The forecaster of a node: every hour it takes in what the cluster has seen, judges what it said
-//! before, and says what comes next.
+//! The forecaster actor. Every hour it ingests the cluster's counts, evaluates its earlier
+//! forecasts, and produces new ones.
 //!
-//! Each node has one and forecasts for its own region, the others and all together, from what it
-//! knows: so any node answers, also one that is cut off, and none has to take over from another.
+//! Each node runs its own forecaster for every region and for the whole cluster, using the counts
+//! it has locally. Any node can therefore serve forecasts, even during a partition, and no failover
+//! is needed.
 
 use crate::mailbox::{Envelope, Inbox};
 use crate::observe::Observed;
@@ -17,46 +18,47 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::sync::oneshot;
 
-/// How often it looks whether an hour is over, and asks another node what it counted.
+/// The interval at which the actor checks for a completed hour and fetches a peer's counts.
 pub const TICK: Duration = Duration::from_secs(60);
 
-/// How long after its end an hour is taken in: by then the last events of it were judged, and what
-/// other nodes counted has gone around.
+/// The delay between the end of an hour and its ingestion. By then its last events are scored and
+/// the counts of other nodes have propagated.
 pub const SETTLED: Duration = Duration::from_secs(15 * 60);
 
-/// Outlooks that one answer holds, of some 60 KB each: it fits into a frame between nodes.
+/// The maximum number of outlooks in a response. At about 60 KB each, they fit into one transport
+/// frame.
 pub const OUTLOOKS: usize = 48;
 
-/// What was seen, and where the forecaster keeps its state.
+/// The port for hourly counts and the forecaster's persisted state.
 pub trait Hours: Send + Sync {
-    /// Learns from another node what it counted.
+    /// Fetches the counts of a peer node.
     fn learn(&self) -> BoxFuture<'_, ()>;
 
-    /// All hours from one on that are known.
+    /// Returns the history from hour `from` on.
     fn read(&self, from: i64) -> BoxFuture<'_, Result<History, Error>>;
 
-    /// Keeps the state of forecasters, in the place of what was kept before.
+    /// Replaces the persisted forecaster state.
     fn keep(&self, kept: Kept) -> BoxFuture<'_, Result<(), Error>>;
 
-    /// What was kept last.
+    /// Loads the persisted forecaster state.
     fn kept(&self) -> BoxFuture<'_, Result<Kept, Error>>;
 }
 
-/// Which outlooks are wanted.
+/// A filter that selects outlooks.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Wanted {
-    /// Of this region; without, of all regions together.
+    /// The region, or `None` for the total of all regions.
     pub region: Option<String>,
-    /// Of this source; without, of all sources together.
+    /// The source, or `None` for the total of all sources.
     pub source: Option<String>,
-    /// Of this class of threats or events; without, of each and of all together.
+    /// The finding or event class, or `None` for every class and their total.
     pub class: Option<String>,
-    /// As they would have been before this hour, counted from the Unix epoch; without, as they are.
+    /// Forecast as of this hour since the Unix epoch, instead of the present.
     pub until: Option<i64>,
 }
 
 impl Wanted {
-    /// Whether an outlook is wanted.
+    /// Returns whether the query selects `subject`.
     pub fn has(&self, subject: &Subject) -> bool {
         subject.region == self.region
             && subject.source == self.source
@@ -64,55 +66,52 @@ impl Wanted {
     }
 }
 
-/// To the forecaster.
+/// A message to the forecaster.
 #[derive(Debug)]
 pub enum ForecasterMessage {
-    /// A minute has passed.
+    /// Sent once per minute.
     Tick,
-    /// Tell what comes.
+    /// Requests the outlooks that match a query.
     Ask(Wanted, oneshot::Sender<Vec<Outlook>>),
 }
 
-/// What an operator sees of it.
+/// The published status of the forecaster.
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct View {
-    /// The hour, since the Unix epoch, before which everything was taken in.
+    /// The first hour not yet ingested, in hours since the Unix epoch.
     pub end: Option<i64>,
-    /// Series that are forecast.
+    /// Series with a forecast.
     pub series: usize,
-    /// Series of which too little is known yet.
+    /// Series with too little history for a forecast.
     pub short: usize,
-    /// Models that were fitted since the start.
+    /// Models fitted since startup.
     pub fitted: u64,
-    /// Times since the start that a floor took over.
+    /// Fallbacks to a baseline since startup.
     pub fell_back: u64,
-    /// By subject: for each day ahead the share of values that each interval held.
+    /// The observed coverage of each prediction interval, by subject and day ahead.
     pub coverage: BTreeMap<String, Vec<Vec<Option<f64>>>>,
 }
 
-/// The actor.
+/// The actor that maintains and serves forecasts.
 #[derive(Clone)]
 pub struct Forecaster {
-    /// What was seen.
     pub hours: Arc<dyn Hours>,
-    /// How far is forecast, with which intervals.
+    /// The forecast horizon and prediction intervals.
     pub settings: Settings,
-    /// Wall time says which hour it is.
     pub clock: Arc<dyn Clock>,
-    /// Where models are fitted.
+    /// Runs the model fitting.
     pub threads: Threads,
-    /// Where it publishes.
     pub observed: Observed<View>,
 }
 
-/// Its state.
+/// The state of a [`ForecasterActor`].
 pub struct State {
     forecasters: Forecasters,
     view: View,
 }
 
 impl Forecaster {
-    /// The hour before which all hours are over and settled.
+    /// Returns the first hour that has not settled yet.
     fn end(&self) -> i64 {
         self.clock.wall().plus_secs(-SETTLED.as_secs_f64()).hour()
     }
@@ -145,7 +144,7 @@ impl Forecaster {
         Ok(())
     }
 
-    /// Takes in all hours before `end`, away from this thread: it fits many models.
+    /// Ingests all hours before `end`. This fits many models, so it runs as blocking work.
     async fn advance(
         &self,
         forecasters: &mut Forecasters,
@@ -223,7 +222,7 @@ impl Actor for Forecaster {
             ForecasterMessage::Tick => self.tick(state).await?,
             ForecasterMessage::Ask(wanted, reply) => {
                 let told = self.tell(state, &wanted).await?;
-                // Whoever asked may have gone.
+                // The caller may have stopped waiting.
                 let _gone = reply.send(told).is_err();
             }
         }

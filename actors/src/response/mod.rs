@@ -1,3 +1,3 @@
-//! What is done with what was found: forecasts of what comes next.
+//! Actors that consume detection results, such as the forecaster.
 
 pub mod forecaster;

@@ -1,4 +1,5 @@
-//! A supervisor's state: its machine, its children, and the performing of the machine's actions.
+//! The state of a supervisor: its children, its state machine, and the execution of the machine's
+//! actions.
 
 use super::{Arguments, CHILDREN, Child, Context, Error, KILL_WAIT, Message, Place, START_TIMEOUT};
 use crate::observe::{Directory, LastFailure, Observed};
@@ -9,47 +10,44 @@ use serde::Serialize;
 use std::time::Duration;
 use threat::entity::hash_bytes;
 
-/// A supervisor as it is published.
+/// The published status of a supervisor.
 #[derive(Clone, Debug, Serialize)]
 pub struct SupervisorView {
-    /// What it does when a child ends.
     pub policy: Policy,
-    /// Its children, in start order.
+    /// The children, in start order.
     pub children: Vec<ChildView>,
-    /// Restarts within the policy's window when this was published.
+    /// Restarts within the policy's window, at the time of publication.
     pub recent_restarts: usize,
-    /// The last failures of its children, oldest first.
+    /// The most recent child failures, oldest first.
     pub failures: Vec<Failure>,
-    /// It has given up.
+    /// Whether the supervisor has escalated.
     pub escalated: bool,
 }
 
-/// A child as its supervisor sees it.
+/// The status of a child within its supervisor.
 #[derive(Clone, Debug, Serialize)]
 pub struct ChildView {
-    /// Its name.
     pub name: String,
-    /// Where it stands.
     pub standing: Standing,
-    /// Times that it ended unasked under this incarnation of its supervisor.
+    /// Unrequested exits under this incarnation of the supervisor.
     pub exits: u64,
 }
 
-/// Pause before it is looked again whether a child that somebody stopped may be started.
+/// The interval between checks of whether a child stopped by an operator may start again.
 const LOOK_AGAIN: Duration = Duration::from_millis(500);
 
-/// The reason with which a supervisor gives up.
+/// The reason for an escalation.
 pub(super) struct Escalation(pub(super) String);
 
 struct Slot {
     child: Child,
     path: String,
     cell: Option<ActorCell>,
-    /// The restart that will start it.
+    /// The ticket of the pending restart.
     ticket: Option<u64>,
-    /// It was added while the supervisor ran: forgotten once it has ended for good.
+    /// Whether the child was added at runtime. Such a child is removed when it exits permanently.
     dynamic: bool,
-    /// Its place is free.
+    /// Whether the slot can be reused.
     gone: bool,
 }
 
@@ -105,7 +103,7 @@ impl Branch {
         self.start((0..self.slots.len()).collect()).await
     }
 
-    /// Starts the children whose pause is over, unless a later restart took their place.
+    /// Starts the children whose backoff has elapsed, unless a later restart superseded `ticket`.
     pub(super) async fn due(&mut self, ticket: u64) -> Result<(), Escalation> {
         let due = |place: &usize| self.slots[*place].ticket == Some(ticket);
         let places: Vec<usize> = (0..self.slots.len()).filter(due).collect();
@@ -116,7 +114,7 @@ impl Branch {
     async fn start(&mut self, places: Vec<usize>) -> Result<(), Escalation> {
         for place in places {
             let slot = &self.slots[place];
-            // One that a failed start among its siblings put off, or stopped for good.
+            // A sibling's failed start may have rescheduled this child or stopped it permanently.
             let down = self.machine.standing(place) == Some(Standing::Down);
             if slot.ticket.is_some() || slot.cell.is_some() || down {
                 continue;
@@ -139,7 +137,8 @@ impl Branch {
 
     async fn start_one(&self, place: usize) -> Result<ActorCell, String> {
         let slot = &self.slots[place];
-        // What an earlier incarnation left behind was killed with it; two must never run at once.
+        // Two incarnations must never run at once, so wait for the previous one and its descendants
+        // to stop.
         for cell in self.directory().alive(&slot.path) {
             cell.kill();
             if cell.wait(Some(KILL_WAIT)).await.is_err() {
@@ -161,8 +160,8 @@ impl Branch {
         }
     }
 
-    /// A linked actor has ended. One that this supervisor stopped itself is none of its children
-    /// any more.
+    /// Handles the exit of a linked actor. Exits of children that this supervisor stopped itself
+    /// are ignored.
     pub(super) async fn ended(&mut self, cell: &ActorCell, why: Exit) -> Result<(), Escalation> {
         let of = |slot: &Slot| slot.cell.as_ref().is_some_and(|c| c.get_id() == cell.get_id());
         let Some(place) = self.slots.iter().position(of) else { return Ok(()) };
@@ -195,7 +194,8 @@ impl Branch {
         Ok(())
     }
 
-    /// Enters the status of a child that is not up, or forgets it.
+    /// Records the status of a child that is not up, or removes it if it is dynamic and permanently
+    /// down.
     fn settle(&mut self, place: usize) {
         let down = self.machine.standing(place) == Some(Standing::Down);
         let slot = &mut self.slots[place];
@@ -212,11 +212,11 @@ impl Branch {
         self.tickets += 1;
         let ticket = self.tickets;
         places.iter().for_each(|&place| self.slots[place].ticket = Some(ticket));
-        // Its handle is let go: a message to a supervisor that has ended since goes nowhere.
+        // The timer needs no cancellation: a message to a stopped supervisor is discarded.
         drop(self.myself.send_after(after, move || Message::Due { ticket }));
     }
 
-    /// Drains a child, and kills it when that takes too long.
+    /// Drains a child, and kills it if draining times out.
     async fn stop(&mut self, place: usize) {
         let slot = &mut self.slots[place];
         slot.ticket = None;
@@ -231,7 +231,7 @@ impl Branch {
         }
     }
 
-    /// Stops all children, last declared first.
+    /// Stops all children in reverse declaration order.
     pub(super) async fn stop_all(&mut self) {
         for place in (0..self.slots.len()).rev() {
             self.stop(place).await;
@@ -241,7 +241,7 @@ impl Branch {
         }
     }
 
-    /// Adds a child and starts it; a start that fails is an exit like any other.
+    /// Adds and starts a child. A failed start is handled like any other exit.
     pub(super) async fn add(
         &mut self,
         child: Child,
@@ -263,7 +263,7 @@ impl Branch {
         (Ok(()), self.start(vec![free]).await)
     }
 
-    /// Drains a child and forgets it.
+    /// Drains and removes a child.
     pub(super) async fn remove(&mut self, name: &str) -> Result<(), Error> {
         let place = self.find(name).ok_or_else(|| Error::Unknown(name.to_owned()))?;
         self.machine.retire(place);

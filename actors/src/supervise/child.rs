@@ -1,4 +1,4 @@
-//! What a supervisor starts: a name, a rule for its exits, and a factory.
+//! Child specifications: a name, a restart rule and a factory.
 
 use super::{Arguments, Context, Supervisor};
 use crate::mailbox::{Envelope, Inbox};
@@ -9,26 +9,25 @@ use std::fmt;
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::time::Duration;
 
-/// How long a child may take to empty its mailbox when it is stopped; then it is killed. Longer
-/// than any handler may run, short beside the 30 s within which a node must be redeployed.
+/// The time a stopping child has to drain its mailbox before it is killed. It is longer than any
+/// handler may run, and well below the 30 s allowed for redeploying a node.
 pub const DRAIN: Duration = Duration::from_secs(5);
 
-/// Where a child stands, for its factory.
+/// The context passed to a child's factory.
 #[derive(Clone, Debug)]
 pub struct Place {
-    /// Its supervisor, to which it must be linked.
+    /// The supervisor to which the child must be linked.
     pub supervisor: ActorCell,
-    /// Its path in the directory.
+    /// The child's path in the directory.
     pub path: String,
-    /// What it shares with all of the node.
     pub context: Context,
 }
 
-/// Starts an actor linked to the place's supervisor.
+/// A factory that starts an actor linked to the given supervisor.
 pub type Start =
     Box<dyn Fn(Place) -> BoxFuture<'static, Result<ActorCell, SpawnErr>> + Send + Sync>;
 
-/// A declared child with its factory.
+/// The specification of a supervised child.
 pub struct Child {
     pub(super) name: String,
     pub(super) restart: Restart,
@@ -44,15 +43,17 @@ impl fmt::Debug for Child {
 }
 
 impl Child {
-    /// A permanent worker with a factory of its own. The name has no `/`.
+    /// Creates a permanent worker with a custom factory. `name` must not contain `/`.
     pub fn new(name: impl Into<String>, start: Start) -> Self {
         let name = name.into();
         debug_assert!(!name.contains('/'), "a name with a slash makes two of a path: {name}");
         Self { name, restart: Restart::Permanent, supervisor: false, drain: DRAIN, start }
     }
 
-    /// A permanent worker behind an inbox, which follows its incarnations. `make` gives the actor
-    /// and its arguments for each of them; what must survive stands behind its captures.
+    /// Creates a permanent worker whose `inbox` is reconnected on each restart.
+    ///
+    /// `make` builds the actor and its arguments for each incarnation. State that must survive a
+    /// restart belongs in its captures.
     pub fn worker<A, M>(
         name: impl Into<String>,
         inbox: &Inbox<M>,
@@ -78,7 +79,7 @@ impl Child {
         Self::new(name, start)
     }
 
-    /// A permanent supervisor; `children` declares its children for each incarnation.
+    /// Creates a permanent supervisor. `children` is called once per incarnation.
     pub fn supervisor(
         name: impl Into<String>,
         policy: Policy,
@@ -100,14 +101,14 @@ impl Child {
         Self { supervisor: true, ..Self::new(name, start) }
     }
 
-    /// With another rule for its exits.
+    /// Sets the restart rule.
     #[must_use]
     pub const fn restart(mut self, restart: Restart) -> Self {
         self.restart = restart;
         self
     }
 
-    /// With another time to empty its mailbox than [`DRAIN`]. Without any it is ended at once.
+    /// Overrides [`DRAIN_TIMEOUT`]. With a zero timeout, the child is killed immediately.
     #[must_use]
     pub const fn drain(mut self, drain: Duration) -> Self {
         self.drain = drain;

@@ -1,5 +1,5 @@
-//! What a message costs. Measured on request:
-//! `cargo test --release -p actors --test cost -- --ignored --nocapture`
+//! Benchmarks of per-message overhead. Run them with:
+//! `cargo test --release -p actors --test it cost -- --ignored --nocapture`
 
 use crate::common::{Order, Strings, context, eventually, policy};
 use actors::supervise::root;

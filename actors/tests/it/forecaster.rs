@@ -1,5 +1,5 @@
-//! The forecaster as an actor: seven days hour by hour, on a daily shape, on one that breaks, and
-//! on the real attacks of nine honeypots.
+//! Runs the forecaster actor hour by hour for a week: on a daily pattern, on a pattern that breaks,
+//! and on real attacks against nine honeypots.
 
 use actors::mailbox::Inbox;
 use actors::observe::Observed;
@@ -18,7 +18,7 @@ use tokio::sync::oneshot;
 const HOUR: i64 = 3_600_000_000;
 const WEEK: i64 = 168;
 
-/// A wall clock that is set.
+/// A manually set clock.
 #[derive(Debug, Default)]
 struct Wall(AtomicI64);
 
@@ -32,7 +32,7 @@ impl Clock for Wall {
     }
 }
 
-/// A history that is known from the beginning; what lies ahead is not to be looked at.
+/// A store with a fixed history. It includes future hours, which the forecaster must ignore.
 #[derive(Default)]
 struct Known {
     history: History,
@@ -81,7 +81,7 @@ impl Bench {
         Self { wall, hours, observed, inbox, actor }
     }
 
-    /// As of this hour, which has just settled.
+    /// Advances the clock until `hour` has just settled and queries the outlooks.
     async fn at(&self, hour: i64, wanted: Wanted) -> Vec<Outlook> {
         self.wall.0.store(hour * HOUR + SETTLED.as_micros() as i64, SeqCst);
         self.inbox.send(ForecasterMessage::Tick).unwrap();
@@ -105,7 +105,7 @@ fn load(hour: i64) -> u64 {
     (200.0 + 120.0 * day + 60.0 * noise(hour)).max(0.0) as u64
 }
 
-/// Hours of a node of a region.
+/// Builds the history of one node in one region.
 fn known(hours: std::ops::Range<i64>, of: impl Fn(i64) -> u64) -> Arc<Known> {
     let mut history = History::default();
     for hour in hours {
@@ -131,7 +131,7 @@ async fn a_week_through_the_actor_keeps_its_promise_over_a_restart() {
     let mut bench = Bench::start(hours, from).await;
     for hour in from..=from + WEEK {
         if hour == from + 50 {
-            // What comes after goes on from what was kept.
+            // The restarted actor resumes from the persisted state.
             bench = Bench::start(bench.stop().await, hour - 1).await;
         }
         bench.at(hour, Wanted::default()).await;
@@ -158,7 +158,7 @@ async fn a_week_through_the_actor_keeps_its_promise_over_a_restart() {
 #[tokio::test(flavor = "current_thread")]
 async fn a_floor_is_shown_once_it_does_better() {
     let from = START + 4 * WEEK;
-    // The daily shape ends, and each day has a level of its own.
+    // The daily pattern ends, and each day has a different constant level.
     let broken = |hour: i64| {
         if hour < from + 24 { load(hour) } else { 100 + 60 * ((hour - from) as u64 / 24 % 7) }
     };
@@ -197,7 +197,7 @@ async fn who_asks_for_the_past_gets_it_and_nothing_is_changed() {
     assert!(bench.at(from, nobody).await.is_empty());
 }
 
-/// The attacks of each hour on each of nine honeypots, as a history of as many sources.
+/// Loads the hourly attack counts of nine honeypots, with one source per honeypot.
 fn honeypots() -> Option<(Arc<Known>, Vec<String>)> {
     let path = "../../shared/data/honeypot/attacks-per-hour.csv";
     let text = std::fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).ok()?;
@@ -229,7 +229,7 @@ async fn a_week_of_real_attacks_is_covered_as_promised() {
     for hour in from..=from + WEEK {
         bench.at(hour, Wanted::default()).await;
     }
-    // By day ahead and level: values inside, and all.
+    // The covered and total counts, by day ahead and confidence level.
     let mut held = [[(0, 0); 2]; 3];
     let mut errors = (0.0, 0.0);
     for name in &names {

@@ -1,4 +1,4 @@
-//! Credits and counts under real tasks, with a target that keeps ending.
+//! Tests of credits and mailbox metrics with concurrent senders and a target that exits repeatedly.
 
 use crate::common::{MS, Order, Strings, context, eventually, policy};
 use actors::mailbox::{CallError, Refused};
@@ -41,7 +41,7 @@ async fn credits_and_messages_balance_whatever_ends() {
                             Err(Refused::Down(_)) => drop(down.fetch_add(1, SeqCst)),
                         },
                         1 => {
-                            // A sender that gives up at a random moment of its wait.
+                            // Cancel the send at a random point while it waits.
                             let patience = rng.below(300) as u32 * Duration::from_micros(1);
                             let sending = target.send(order);
                             if tokio::time::timeout(patience, sending).await.is_ok() {
@@ -91,7 +91,7 @@ async fn a_waiting_sender_goes_on_when_its_target_comes_back() {
     let (node, _) = root("node", policy(Strategy::OneForOne, 3), all, context()).await.unwrap();
     waiting.await.unwrap();
     eventually("handled", || strings.fate.counted.load(SeqCst) == 1).await;
-    // Full: a source waits until what is in flight dies with its actor.
+    // With no credits left, a sender waits until the in-flight messages are lost with the actor.
     target.send(Order::Hang).await;
     target.send(Order::Hang).await;
     assert!(matches!(target.try_send(Order::Count), Err(Refused::NoCredit(_))));

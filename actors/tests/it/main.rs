@@ -1,4 +1,4 @@
-//! Real actors on a real runtime.
+//! Integration tests that run real actors on a Tokio runtime.
 
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 

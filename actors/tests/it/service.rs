@@ -1,5 +1,5 @@
-//! Loops as actors: whatever ends one, it is begun again with what it knew, or its supervisor gives
-//! up as declared.
+//! Tests that a service restarts with its captured state after any exit, or that its supervisor
+//! escalates.
 
 use crate::common::{context, eventually, policy, settled};
 use actors::ports::BoxFuture;
@@ -13,7 +13,7 @@ use std::sync::atomic::{AtomicU64, Ordering::SeqCst};
 use std::time::{Duration, Instant};
 use tokio::sync::{Notify, oneshot};
 
-/// How the first incarnation ends.
+/// A way for the first incarnation to exit.
 type How = fn() -> BoxFuture<'static, Result<(), ActorProcessingErr>>;
 
 const HOW: [How; 4] = [
@@ -54,7 +54,7 @@ async fn a_loop_is_begun_again_with_what_it_knew_whatever_ends_it() {
         let listed = directory.list().into_iter().find(|l| l.path == "node/loop").unwrap();
         let why = ["failed: a panic", "failed: an error", "failed: it ended by itself", "killed"];
         assert_eq!(listed.failures[0].reason.to_string(), why[how]);
-        // There is nothing to be drained.
+        // A service has no mailbox to drain, so it stops immediately.
         let stopped = Instant::now();
         node.stop(None);
         ended.await.unwrap();

@@ -1,4 +1,5 @@
-//! Real actors under real supervisors: every way to end, storms, whole trees, shutdown.
+//! Supervision tests with real actors: every kind of exit, restart storms, nested trees and
+//! shutdown.
 
 use crate::common::{MS, Order, Puppet, Strings, context, eventually, policy, settled};
 use actors::supervise::{Child, Context, Error, Message, SupervisorView, root};
@@ -50,7 +51,7 @@ async fn every_exit_is_mended_under_every_strategy() {
                 Strategy::OneForAll => [2, 2, 2],
             };
             assert_eq!(starts, expected, "{strategy:?} after {how}");
-            // The reference of before leads to the new incarnation.
+            // The existing inbox reaches the new incarnation.
             let pong = strings[1].inbox.call(Duration::from_secs(5), Order::Ping).await;
             assert_eq!(pong, Ok(2));
             let listing = directory.list().into_iter().find(|l| l.path == "node/c1").unwrap();
@@ -154,7 +155,7 @@ async fn a_storm_escalates_exactly_as_declared() {
     let all = vec![sibling.child("good"), branch];
     let (_, handle) = root("node", policy(Strategy::OneForOne, 3), all, context).await.unwrap();
     tokio::time::timeout(Duration::from_secs(10), handle).await.expect("gives up").unwrap();
-    // Two restarts make three starts under each of the branch's four incarnations.
+    // Two restarts mean three starts in each of the branch's four incarnations.
     assert_eq!(strings.starts(), 12);
     assert_eq!((sibling.starts(), sibling.fate.alive.load(SeqCst)), (1, 0));
     let live = directory.tree("node").unwrap();
@@ -200,7 +201,7 @@ async fn a_worker_that_keeps_failing_takes_its_branch_along_and_no_more() {
     node.stop(None);
 }
 
-/// A tree of three levels with every strategy in it.
+/// A three-level tree that uses every strategy.
 struct Grove {
     strings: Vec<(String, Strings)>,
     declared: Spec,
@@ -254,7 +255,7 @@ async fn the_live_tree_returns_to_the_declared_one_whatever_ends() {
     let mut rng = Rng::new(11);
     let supervisors = ["node/detection", "node/response/deep", "node/edge", "node/response"];
     for _ in 0..80 {
-        // One or two of anything, at once.
+        // Inject one or two random failures at once.
         for _ in 0..1 + rng.below(2) {
             let (path, victim) = &strings[rng.below(strings.len())];
             let kill = |path: &str| directory.actor(path).map(|cell| cell.kill());
@@ -270,7 +271,7 @@ async fn the_live_tree_returns_to_the_declared_one_whatever_ends() {
             tokio::time::sleep(rng.below(8) as u32 * MS).await;
         }
     }
-    // Whatever is still on its way has its effect first.
+    // Let in-flight failures take effect first.
     tokio::time::sleep(50 * MS).await;
     settled(&directory, &declared).await;
     for (path, s) in &strings {

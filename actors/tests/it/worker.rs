@@ -1,4 +1,4 @@
-//! Scoring threads: order, panics, busy loops left behind, the limit on them.
+//! Tests of scoring threads: job order, panics, abandonment and its limit.
 
 use crate::common::{MS, clock};
 use actors::worker::{ABANDONED_THREADS, Abandoned, Outcome, Refused, ScoringThread, Settings};
@@ -20,7 +20,7 @@ struct Rig {
     made: Arc<AtomicU64>,
 }
 
-/// A worker that adds up what it is given; its state is the sum.
+/// Creates a worker whose state is the running sum of its jobs.
 fn rig(capacity: usize, abandoned: &Arc<Abandoned>) -> Rig {
     rig_with(ScoringThread::start, capacity, abandoned)
 }

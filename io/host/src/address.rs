@@ -1,21 +1,21 @@
-//! Which addresses may be spoken to. Whoever may add a target must not be able to have a node ask
-//! what only the node can reach, unless that is said.
+//! SSRF protection: validates the destination of outbound requests. Adding a channel must not give
+//! access to internal services through a node without an explicit opt-in.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use ureq::http::Uri;
 
-/// What an address is.
+/// The class of a destination address.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reach {
-    /// Anybody's.
+    /// Publicly routable.
     Public,
-    /// Of this machine or network: only where whoever adds the target says so.
+    /// Loopback or private. Allowed only if the channel opts in.
     Internal,
-    /// Nobody's, or that of a service which hands out a machine's credentials: never.
+    /// Unroutable, link-local or a cloud metadata service. Never allowed.
     Never,
 }
 
-/// Where clouds tell machines their credentials, outside of the link-local addresses.
+/// Cloud metadata services outside the link-local range.
 const METADATA: [IpAddr; 4] = [
     IpAddr::V4(Ipv4Addr::new(100, 100, 100, 200)),
     IpAddr::V4(Ipv4Addr::new(168, 63, 129, 16)),
@@ -23,7 +23,7 @@ const METADATA: [IpAddr; 4] = [
     IpAddr::V6(Ipv6Addr::new(0xfd00, 0xec2, 0, 0, 0, 0, 0, 0x254)),
 ];
 
-/// What an address is.
+/// Classifies an address.
 pub fn reach(address: IpAddr) -> Reach {
     let address = address.to_canonical();
     if METADATA.contains(&address) {
@@ -48,7 +48,7 @@ fn reach_v4(v4: Ipv4Addr) -> Reach {
 
 fn reach_v6(v6: Ipv6Addr) -> Reach {
     let parts = v6.segments();
-    // An address of version 4 in one of version 6, as gateways translate it.
+    // Check IPv4 addresses embedded for NAT64, 6to4 and IPv4 compatibility.
     let [.., high, low] = parts;
     let inner = |high: u16, low: u16| {
         let ([a, b], [c, d]) = (high.to_be_bytes(), low.to_be_bytes());
@@ -67,20 +67,20 @@ fn reach_v6(v6: Ipv6Addr) -> Reach {
     }
 }
 
-/// What the user has said about where a target may be.
+/// The exceptions that a user has granted to a channel.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Allowed {
-    /// In this machine or network.
+    /// Allows loopback and private addresses.
     pub internal: bool,
-    /// Without TLS, also on other machines.
+    /// Allows remote connections without TLS.
     pub plain: bool,
 }
 
 impl Allowed {
-    /// Refuses an address that a target may not have.
+    /// Checks that `address` is allowed.
     ///
     /// # Errors
-    /// What is wrong, and what to do.
+    /// Returns the reason, with advice.
     pub fn check(self, address: IpAddr) -> Result<(), String> {
         match reach(address) {
             Reach::Never => Err(format!("{address} is never spoken to")),
@@ -92,15 +92,14 @@ impl Allowed {
         }
     }
 
-    /// Refuses a host that a target may not have, as far as its text tells. Where a name leads is
-    /// looked at each time before it is spoken to.
+    /// Checks a host without resolving it. A name's addresses are checked before each connection.
     ///
     /// # Errors
-    /// As [`Self::check`].
+    /// See [`Self::check`].
     pub fn check_host(self, host: &str, is_plain: bool) -> Result<(), String> {
         let bare = host.trim_matches(['[', ']']);
         let address = bare.parse::<IpAddr>().ok();
-        // Some resolvers take `127.1` and `0x7f000001` for addresses.
+        // Some resolvers accept `127.1` and `0x7f000001` as addresses.
         let last = bare.trim_end_matches('.').rsplit('.').next().unwrap_or_default();
         let is_number = last.starts_with("0x") || last.bytes().all(|b| b.is_ascii_digit());
         if address.is_none() && is_number {
@@ -117,10 +116,10 @@ impl Allowed {
         address.map_or(Ok(()), |address| self.check(address))
     }
 
-    /// Refuses a host with its port that a target may not have.
+    /// Checks a `host:port` pair.
     ///
     /// # Errors
-    /// As [`Self::check`].
+    /// See [`Self::check`].
     pub fn check_server(self, server: &str, is_plain: bool) -> Result<(), String> {
         let port = server.rsplit_once(':').filter(|(host, port)| {
             !host.is_empty() && port.parse::<u16>().is_ok_and(|port| port > 0)
@@ -131,10 +130,10 @@ impl Allowed {
         self.check_host(host, is_plain)
     }
 
-    /// Refuses a URL that a target may not have. What is secret in it is not repeated.
+    /// Checks a URL. Errors never repeat its secret parts.
     ///
     /// # Errors
-    /// As [`Self::check`].
+    /// See [`Self::check`].
     pub fn check_url(self, url: &str) -> Result<(), String> {
         let wrong = || "the address begins with https:// and a host".to_owned();
         let uri: Uri = url.parse().map_err(|_| wrong())?;
@@ -150,7 +149,7 @@ impl Allowed {
     }
 }
 
-/// The host and port of a URL: paths and what follows them are often secret.
+/// Returns only the host and port of a URL, since its path and query are often secret.
 pub fn place(url: &str) -> String {
     let uri = url.parse::<Uri>().ok();
     let authority = uri.as_ref().and_then(|uri| uri.authority());

@@ -1,11 +1,11 @@
-//! What time it is, for those who may ask.
+//! The host's clocks and time zone database.
 
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use threat::Timestamp;
 
 pub use actors::ports::Clock;
 
-/// The calendar year of a time, UTC; 1970 for times that no calendar has.
+/// Returns the UTC year of `time`, or 1970 if it is out of range.
 pub fn year(time: Timestamp) -> i16 {
     jiff::Timestamp::from_microsecond(time.micros())
         .map_or(1970, |t| t.to_zoned(jiff::tz::TimeZone::UTC).year())
@@ -19,13 +19,13 @@ pub fn zone_rules(name: &str) -> Option<jiff::tz::TimeZone> {
     jiff::tz::TimeZone::tzif(name, &std::fs::read(path).ok()?).ok()
 }
 
-/// How far ahead a log's clock may be: a day covers every time zone and a clock set wrong.
+/// The furthest a log's clock may be ahead. A day covers every time zone and moderate clock skew.
 pub const AHEAD_SECONDS: f64 = 86_400.0;
 
-/// Has dates without a year be of the last twelve months.
+/// Makes dates without a year resolve to the last twelve months.
 pub fn date(options: &mut intake::Options, now: Timestamp) {
     let limit = now.plus_secs(AHEAD_SECONDS);
-    // At the end of December some logs are in January already.
+    // At the end of December, some logs are already in January.
     (options.reference_year, options.not_after) = (year(limit), Some(limit));
 }
 
@@ -36,7 +36,7 @@ pub struct SystemClock {
 }
 
 impl SystemClock {
-    /// A clock whose monotonic time starts now.
+    /// Creates a clock whose monotonic time starts now.
     pub fn start() -> Self {
         Self { start: Instant::now() }
     }
@@ -48,14 +48,14 @@ impl Clock for SystemClock {
     }
 
     fn wall(&self) -> Timestamp {
-        // A clock before 1970 is a broken one; the epoch is as good as any other time then.
+        // A clock set before 1970 is broken, so fall back to the epoch.
         let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
         Timestamp::from_micros(i64::try_from(since.as_micros()).unwrap_or(i64::MAX))
     }
 }
 
-/// Time since the machine was started, with the time in which it slept, where the system can tell
-/// it (`CLOCK_BOOTTIME` of Linux); elsewhere without.
+/// A monotonic clock that includes time spent in suspend (`CLOCK_BOOTTIME`) on Linux. Elsewhere it
+/// may exclude that time.
 #[derive(Clone, Copy, Debug)]
 pub struct BootClock {
     #[cfg(not(target_os = "linux"))]
@@ -63,7 +63,6 @@ pub struct BootClock {
 }
 
 impl BootClock {
-    /// The clock.
     pub fn start() -> Self {
         Self {
             #[cfg(not(target_os = "linux"))]
@@ -76,7 +75,7 @@ impl cluster::coordinator::Clock for BootClock {
     #[cfg(target_os = "linux")]
     fn now(&self) -> Duration {
         let time = rustix::time::clock_gettime(rustix::time::ClockId::Boottime);
-        // It counts from the start of the machine, so that nothing in it is negative.
+        // Time since boot is never negative.
         let secs = u64::try_from(time.tv_sec).unwrap_or_default();
         Duration::new(secs, u32::try_from(time.tv_nsec).unwrap_or_default())
     }
@@ -87,12 +86,12 @@ impl cluster::coordinator::Clock for BootClock {
     }
 }
 
-/// Now, for stamps of what people say.
+/// Returns the wall-clock time, for timestamping user updates.
 pub fn wall() -> Timestamp {
     SystemClock::start().wall()
 }
 
-/// Now, for certificates.
+/// Returns the wall-clock time, for certificates.
 pub fn now() -> std::time::SystemTime {
     let wall = wall();
     let micros = u64::try_from(wall.micros()).unwrap_or_default();

@@ -1,5 +1,5 @@
-//! Syslog over UDP (RFC 5426): one record a datagram. A sender cannot be held back, so what finds
-//! no room is shed, the less urgent first, and counted: `offered = accepted + shed` at any moment.
+//! Receives syslog over UDP (RFC 5426), one record per datagram. UDP has no backpressure, so
+//! overload is shed, lowest priority first, and counted: `offered = accepted + shed` always holds.
 
 use super::follow::Step;
 use flow::admission::{Admission, Decision, Patience, Priority, Reason, Tally};
@@ -14,20 +14,20 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread::JoinHandle;
 use std::time::Duration;
 
-/// Datagrams that wait to be decoded: a tenth of a second of a busy site.
+/// Datagrams queued for decoding: a tenth of a second at a busy site.
 pub const ROOM: usize = 16_384;
 
-/// A longer datagram is cut here. Receivers should take 2,048 bytes (RFC 5426, 3.2); four times
-/// that holds the longest events seen, and bounds what [`ROOM`] datagrams hold to 128 MiB.
+/// Longer datagrams are truncated. Receivers should accept 2,048 bytes (RFC 5426, 3.2). Four times
+/// that covers the longest events seen and bounds a queue of [`QUEUE_CAPACITY`] to 128 MiB.
 pub const DATAGRAM_BYTES: usize = 8_192;
 
-/// Bytes handed to the decoder at a time.
+/// Bytes passed to the decoder at a time.
 const CHUNK_BYTES: usize = 64 << 10;
 
-/// How long the receiving thread waits before it looks whether it is to end.
+/// The interval at which the receiver thread checks for shutdown.
 const WAIT: Duration = Duration::from_millis(100);
 
-/// A socket that is read by a thread of its own.
+/// A UDP socket that is read by a dedicated thread.
 #[derive(Debug)]
 pub struct Datagrams {
     shared: Arc<Shared>,
@@ -62,26 +62,26 @@ impl Shared {
     }
 }
 
-/// What became of the datagrams of a socket.
+/// The datagram counters of a socket.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Received {
     /// Read from the socket.
     pub offered: u64,
-    /// Those of them that were handed on.
+    /// Queued for decoding.
     pub accepted: u64,
-    /// Those of them that found no room, by [`Reason`] in the order of [`Reason::ALL`].
+    /// Shed, indexed by [`Reason`] in the order of [`Reason::ALL`].
     pub shed: [u64; 3],
-    /// Dropped by the kernel before they could be read, where it tells.
+    /// Dropped by the kernel, where it reports that.
     pub dropped: u64,
 }
 
 impl Received {
-    /// The law of admission.
+    /// Returns whether every offered datagram was either accepted or shed.
     pub fn balanced(&self) -> bool {
         self.offered == self.accepted + self.shed.iter().sum::<u64>()
     }
 
-    /// What was lost, by reason in words.
+    /// Returns the lost datagrams, with a description of each reason.
     pub fn lost(&self) -> [(&'static str, u64); 4] {
         let [full, reserved, draining] = self.shed;
         [
@@ -94,10 +94,10 @@ impl Received {
 }
 
 impl Datagrams {
-    /// Listens on `address`; port 0 lets the system choose.
+    /// Listens on `address`. Port 0 lets the system choose.
     ///
     /// # Errors
-    /// When the address cannot be bound.
+    /// Fails if the address cannot be bound.
     pub fn bind(address: SocketAddr) -> io::Result<Self> {
         Self::with_room(address, ROOM)
     }
@@ -116,20 +116,20 @@ impl Datagrams {
         Ok(Self { shared, address, thread: Some(thread) })
     }
 
-    /// Where it listens.
+    /// Returns the bound address.
     pub const fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// What its source is called.
+    /// Returns the source name.
     pub fn name(&self) -> String {
         format!("udp:{}", self.address)
     }
 
-    /// Appends what waits to `bytes`, a line for each datagram, up to a chunk.
+    /// Appends up to one chunk of queued datagrams to `bytes`, one per line.
     ///
     /// # Errors
-    /// When the socket can no longer be read; what was received before comes first.
+    /// Fails once the socket is broken and the queue is drained.
     pub fn poll(&self, bytes: &mut Vec<u8>) -> io::Result<Step> {
         let mut queue = self.shared.queue();
         let before = bytes.len();
@@ -145,7 +145,7 @@ impl Datagrams {
         }
     }
 
-    /// What became of the datagrams so far.
+    /// Returns the current counters.
     pub fn received(&self) -> Received {
         let queue = self.shared.queue();
         let mut all = Received { dropped: dropped(self.address), ..Received::default() };
@@ -165,7 +165,7 @@ impl Drop for Datagrams {
     fn drop(&mut self) {
         self.shared.over.store(true, SeqCst);
         if let Some(thread) = self.thread.take() {
-            // A thread that panicked has ended as well.
+            // A thread that panicked has also stopped.
             let _panicked = thread.join().is_err();
         }
     }
@@ -189,15 +189,15 @@ fn receive(socket: &UdpSocket, shared: &Shared) {
     }
 }
 
-/// A datagram as one line: line ends within it become blanks.
+/// Appends a datagram as one line, replacing inner line breaks with spaces.
 fn append(datagram: &[u8], bytes: &mut Vec<u8>) {
     let text = datagram.trim_ascii_end();
     bytes.extend(text.iter().map(|&b| if matches!(b, b'\n' | b'\r') { b' ' } else { b }));
     bytes.push(b'\n');
 }
 
-/// Datagrams that Linux dropped for want of room in the socket bound to `address`: the last column
-/// of its line in `/proc/net/udp`, whose second is `address:port` in hexadecimal.
+/// Returns the kernel's drop count for the socket bound to `address`: the last column of its row in
+/// `/proc/net/udp`, whose second column is `address:port` in hex.
 fn dropped(address: SocketAddr) -> u64 {
     let table = if address.is_ipv4() { "/proc/net/udp" } else { "/proc/net/udp6" };
     let port = format!(":{:04X}", address.port());
@@ -233,7 +233,8 @@ mod tests {
             sender.send_to(text.as_bytes(), datagrams.address()).unwrap();
             until(|| datagrams.received().offered > before);
         };
-        // The usual may fill half of the room, authentication three quarters, an alert all of it.
+        // Normal records may fill half of the queue, authentication records three quarters, and
+        // alerts all of it.
         (0..10).for_each(|i| send(format!("<14>usual {i}\nand on")));
         (0..10).for_each(|i| send(format!("<38>logon {i}")));
         (0..10).for_each(|i| send(format!("<9>alert {i}")));

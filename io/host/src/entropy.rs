@@ -2,20 +2,20 @@
 
 use std::hash::{BuildHasher as _, Hasher as _};
 
-/// A number that nobody can guess, from the host's entropy.
+/// Returns an unpredictable number, seeded from the host's entropy.
 pub fn random() -> u64 {
     std::collections::hash_map::RandomState::new().build_hasher().finish()
 }
 
-/// 32 bytes that nobody can guess, as 64 digits.
+/// Returns 32 cryptographically random bytes as 64 hex digits.
 pub fn secret() -> String {
     blake3::Hash::from_bytes(random_bytes()).to_hex().to_string()
 }
 
-/// 32 bytes that nobody can guess, from the host's entropy.
+/// Returns 32 cryptographically random bytes.
 ///
 /// # Panics
-/// When the host has none: whatever was made instead could be guessed.
+/// Panics if the host has no entropy source, since any fallback would be guessable.
 #[expect(clippy::expect_used, reason = "no secret is better than one that others can guess")]
 pub fn random_bytes() -> [u8; 32] {
     let mut bytes = [0; 32];

@@ -8,20 +8,16 @@ use std::path::{Path, PathBuf};
 /// A file that cannot be accessed, or whose content is invalid.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It cannot be read or written.
+    /// The file cannot be read or written.
     #[error("{path}: {error}", path = .path.display())]
     Io {
-        /// Which file.
         path: PathBuf,
-        /// Why.
         error: io::Error,
     },
-    /// It does not say what it should.
+    /// The file's content is invalid.
     #[error("{path}: {reason}", path = .path.display())]
     Content {
-        /// Which file.
         path: PathBuf,
-        /// Why.
         reason: String,
     },
 }
@@ -32,10 +28,10 @@ pub fn io_error(path: &Path) -> impl Fn(io::Error) -> Error {
     move |error| Error::Io { path: path.clone(), error }
 }
 
-/// Makes a folder and those above it, for their owner alone: what nodes keep holds lines of logs.
+/// Creates a directory and its parents with mode 0700, because node state contains log lines.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn folder(path: &Path) -> Result<(), Error> {
     fs::DirBuilder::new().recursive(true).mode(0o700).create(path).map_err(io_error(path))
 }
@@ -43,21 +39,20 @@ pub fn folder(path: &Path) -> Result<(), Error> {
 /// Reads a text file.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn read(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(io_error(path))
 }
 
-/// Writes a file so that it is there whole or not at all, also after a power cut. `secret` ones are
-/// for their owner alone.
+/// Writes a file atomically and durably. A `secret` file is readable only by its owner.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn write(path: &Path, content: &[u8], secret: bool) -> Result<(), Error> {
     write_as(path, secret, |_| Ok(content.to_vec()))
 }
 
-/// As [`write`], of content that may depend on the file that gets it.
+/// Like [`write`], for content that depends on the newly created file.
 pub fn write_as(
     path: &Path,
     secret: bool,
@@ -68,7 +63,7 @@ pub fn write_as(
     let folder = path.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
     fs::create_dir_all(folder).map_err(&failed)?;
     let mode = if secret { 0o600 } else { 0o644 };
-    // One that is left from a crash may have other rights.
+    // A file left by a crash may have other permissions.
     let _ = fs::remove_file(&new);
     let mut file =
         OpenOptions::new().write(true).create_new(true).mode(mode).open(&new).map_err(&failed)?;

@@ -1,9 +1,9 @@
-//! Following a log as it grows and is rotated away, like `tail -F`, without skipping or repeating.
+//! Follows a log across growth and rotation, like `tail -F`, without skipping or repeating bytes.
 //!
-//! By polling: it works on every file system, and needs no inotify handle per folder. A log is a
-//! chain of *segments*, the files that it was made of; within one, offsets only grow. Rotation by
-//! renaming, by copying and truncating, and by deleting are known apart by inode and content. Lines
-//! and threads are the caller's.
+//! It polls, which works on every file system and needs no inotify watch per directory. A log is a
+//! chain of *segments*, one per file, and offsets only grow within a segment. Rotation by rename,
+//! by copy and truncate, and by deletion is distinguished by inode and content. Line splitting and
+//! threading are left to the caller.
 
 mod current;
 
@@ -21,61 +21,59 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
-/// How long to wait after [`Step::Idle`] or [`Step::Waiting`]: unnoticed by a person, and under
-/// 0.1 % of a core per followed file.
+/// The delay after [`Step::Idle`] or [`Step::Waiting`]. It is imperceptible and costs under 0.1% of
+/// a core per file.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
-/// Polls without news before a rotated file is left: one second, in which a writer that was told to
-/// reopen its log may still write to the old file.
+/// Idle polls before leaving a rotated file. For this second, a writer that was signalled to reopen
+/// its log may still write to the old file.
 pub const GRACE_POLLS: u32 = 5;
 
-/// Files opened within one poll before it gives back the turn.
+/// Files opened per poll before yielding to the caller.
 const TURNS: usize = 4;
 
-/// Why following cannot go on.
+/// A failure to follow a log.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A file or folder cannot be read.
+    /// A file or directory cannot be read.
     #[error("{path}: {source}")]
     Io {
-        /// The followed file.
         path: PathBuf,
-        /// What the host said.
         source: io::Error,
     },
-    /// A packed older file cannot be read.
+    /// A compressed rotated file cannot be read.
     #[error(transparent)]
     Read(#[from] read::Error),
 }
 
-/// Where following begins when there is no checkpoint.
+/// The starting point when there is no checkpoint.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Start {
-    /// With the file's first byte.
+    /// The file's first byte.
     #[default]
     Beginning,
-    /// With what is written from now on.
+    /// The file's current end.
     End,
 }
 
-/// What a poll found.
+/// The result of a poll.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// So many bytes were appended; poll again at once.
+    /// This many bytes were appended. Poll again immediately.
     Data(usize),
     /// Nothing new; wait [`POLL_INTERVAL`].
     Idle,
-    /// The file is not there, or not readable as said; wait [`POLL_INTERVAL`].
+    /// The file is missing or unreadable, for the given reason. Wait [`POLL_INTERVAL`].
     Waiting(String),
-    /// The segment is over: a line without its end is as long as it will be. Poll again at once.
+    /// The segment has ended, so an unterminated last line is complete. Poll again immediately.
     NextSegment {
-        /// Some of the log may be lost, and why: the file was truncated or is gone and no copy is
-        /// there, or a packed one is damaged.
+        /// The reason data may have been lost: the file was truncated or deleted without a copy, or
+        /// a compressed file is corrupt.
         gap: Option<String>,
     },
 }
 
-/// Reads a log for ever. See the module's comment.
+/// Follows a log indefinitely, across rotations.
 pub struct Follower {
     path: PathBuf,
     name: String,
@@ -83,22 +81,22 @@ pub struct Follower {
     current: Option<Current>,
     /// The number of the next segment.
     next: u64,
-    /// What comes when there is no current file; else the path itself.
+    /// The next file to open, if it is not `path` itself.
     queued: Option<Sibling>,
-    /// To be told at the next poll.
+    /// A gap to report on the next poll.
     gap: Option<String>,
 }
 
 impl Follower {
-    /// Follows `path`, which need not be there yet.
+    /// Follows `path`, which need not exist yet.
     pub fn new(path: &Path, start: Start) -> Self {
         let name = path.display().to_string();
         let path = path.to_owned();
         Self { path, name, start, current: None, next: 0, queued: None, gap: None }
     }
 
-    /// Goes on from a checkpoint: first with the rest of the file that it names, wherever that has
-    /// been rotated to, then with the files after it.
+    /// Resumes from a checkpoint: first the rest of its file, wherever that was rotated to, and
+    /// then the newer files.
     pub fn resume(path: &Path, at: &FollowCheckpoint) -> Result<Self, Error> {
         let mut f = Self::new(path, Start::Beginning);
         f.next = at.segment;
@@ -119,18 +117,18 @@ impl Follower {
         move |source| Error::Io { path: path.clone(), source }
     }
 
-    /// The segment that the last bytes came from.
+    /// Returns the segment of the last bytes read.
     pub fn segment(&self) -> Option<Arc<Segment>> {
         self.current.as_ref().map(|c| Arc::clone(&c.segment))
     }
 
-    /// The offset in the segment after the last byte given out.
+    /// Returns the offset in the segment after the last byte returned.
     pub fn offset(&self) -> u64 {
         self.current.as_ref().map_or(0, |c| c.offset)
     }
 
-    /// Appends what is new to `out`, at most [`CHUNK_BYTES`](read::CHUNK_BYTES), and nothing with
-    /// an error, after which it may be polled again.
+    /// Appends up to [`CHUNK_BYTES`](read::CHUNK_BYTES) of new data to `out`. On error nothing is
+    /// appended, and polling may continue.
     pub fn poll(&mut self, out: &mut Vec<u8>) -> Result<Step, Error> {
         let before = out.len();
         let step = self.step(out);
@@ -141,13 +139,13 @@ impl Follower {
         step
     }
 
-    /// Opens the present file anew where it can be found: one on another machine that was started
-    /// again can never be read through its old handle.
+    /// Reopens the current file if it can be found. A network file handle stays stale after its
+    /// server restarts.
     fn reopen(&mut self) {
         let Some(current) = &self.current else { return };
         let at = current.segment.checkpoint(current.offset);
         if let Ok(Some(file)) = self.find(&at) {
-            // Else the next error tries it again.
+            // On failure, the next error retries.
             let _later = self.open(&file, at.segment, at.offset).is_err();
         }
     }
@@ -165,7 +163,7 @@ impl Follower {
         Ok(Step::Idle)
     }
 
-    /// Reads on in the current file; `None` when another one has taken its place.
+    /// Reads from the current file. Returns `None` if it was replaced by another.
     fn read(&mut self, out: &mut Vec<u8>) -> Result<Option<Step>, Error> {
         let io = self.io();
         let Some(current) = &mut self.current else { return Ok(None) };
@@ -192,14 +190,14 @@ impl Follower {
         Ok(Some(Step::Data(n)))
     }
 
-    /// Opens what comes next; `None` when it is open.
+    /// Opens the next file. Returns `None` on success.
     fn begin(&mut self) -> Result<Option<Step>, Error> {
         let file = match self.queued.take() {
             Some(file) => file,
             None => match Sibling::at(&self.path) {
                 Ok(Some(file)) => file,
                 other => {
-                    // What will be created from now on is new from its first byte.
+                    // A file created later is read from its first byte.
                     self.start = Start::Beginning;
                     let why = other.err().map_or_else(|| "not there yet".into(), |e| e.to_string());
                     return Ok(Some(Step::Waiting(why)));
@@ -211,13 +209,14 @@ impl Follower {
                 self.skip_to_end().map(|()| None)
             }
             Ok(()) => Ok(None),
-            // A damaged packed file is passed over, and told of.
+            // Skip a corrupt compressed file and report the gap.
             Err(Error::Read(e)) if file.packed => {
                 self.queued = self.next_in_chain(file.id).map_err(self.io())?;
                 Ok(Some(Step::NextSegment { gap: Some(e.to_string()) }))
             }
             Err(Error::Io { source, .. }) => {
-                // Renamed since it was found: look for it again. Unreadable: wait until it is not.
+                // If the file was renamed since it was found, look it up again. If it is
+                // unreadable, wait.
                 self.queued = by_id(&self.path, file.id)
                     .or_else(missing_folder)
                     .map_err(self.io())?
@@ -252,7 +251,7 @@ impl Follower {
         let segment = Arc::new(Segment {
             path: self.name.clone(),
             number,
-            // Of the file that was opened, should the name have moved on.
+            // Prefer the opened file's metadata, in case the path was rotated meanwhile.
             id: meta.as_ref().map_or(file.id, id),
             modified: meta.as_ref().map_or(file.modified, modified),
             file: handle,
@@ -263,7 +262,7 @@ impl Follower {
         Ok(())
     }
 
-    /// Passes over what is there already.
+    /// Skips the existing content.
     fn skip_to_end(&mut self) -> Result<(), Error> {
         let io = self.io();
         let Some(current) = &mut self.current else { return Ok(()) };
@@ -279,7 +278,8 @@ impl Follower {
         Ok(())
     }
 
-    /// The file shrank or begins otherwise: its old content is in a copy, or lost.
+    /// Handles a file that shrank or whose content changed. The old content is in a copy or is
+    /// lost.
     fn truncated(&mut self) -> Result<Option<Step>, Error> {
         let Some(current) = &self.current else { return Ok(None) };
         let (head, own) = (Mark::of(&current.segment.head()), current.segment.id);
@@ -298,14 +298,14 @@ impl Follower {
         Ok(Some(Step::NextSegment { gap }))
     }
 
-    /// Nothing more in this file for now: stay, or go on to a newer one.
+    /// Handles the end of the current file by waiting or moving to a newer one.
     fn at_end(&mut self) -> Result<Step, Error> {
         let Some(current) = &mut self.current else { return Ok(Step::Idle) };
         if matches!(Sibling::at(&self.path), Ok(Some(file)) if file.id == current.segment.id) {
             current.quiet = 0;
             return Ok(Step::Idle);
         }
-        // Only a newer file says that this one is over: counted from when there is one.
+        // Only a newer file ends this one, so the grace period starts when one appears.
         let at = current.segment.checkpoint(current.offset);
         let packed = matches!(current.reader, Reader::Packed(_));
         let next = self.after(&at).or_else(missing_folder).map_err(self.io())?;
@@ -318,19 +318,19 @@ impl Follower {
         Ok(Step::NextSegment { gap: None })
     }
 
-    /// The file after one that is in the chain; `None` after the last.
+    /// Returns the file after `own` in the chain, if any.
     fn next_in_chain(&self, own: FileId) -> io::Result<Option<Sibling>> {
         Ok(self.chain()?.into_iter().skip_while(|f| f.id != own).nth(1))
     }
 
-    /// Every file of the log, oldest first.
+    /// Returns every file of the log, oldest first.
     fn chain(&self) -> io::Result<Vec<Sibling>> {
         let mut files = rotated(&self.path)?;
         files.extend(Sibling::at(&self.path)?);
         Ok(files)
     }
 
-    /// The file that came after the one of this position.
+    /// Returns the file that follows the checkpoint's file.
     fn after(&self, at: &FollowCheckpoint) -> io::Result<Option<Sibling>> {
         let chain = self.chain()?;
         let own = (at.dev, at.inode);
@@ -344,14 +344,14 @@ impl Follower {
         }
     }
 
-    /// The first file that was written to after a time, when the one of that time is gone; else the
-    /// log itself.
+    /// Returns the first rotated file modified after `time`, or else the live log. Used when the
+    /// checkpoint's file is gone.
     fn newer_than(&self, time: i64) -> io::Result<Option<Sibling>> {
         let newer = rotated(&self.path)?.into_iter().find(|f| f.modified > time);
         Ok(newer.or(Sibling::at(&self.path)?))
     }
 
-    /// The file of a position: by its inode and content under any name, else by its content.
+    /// Finds a checkpoint's file by inode and content under any name, or else by content alone.
     fn find(&self, at: &FollowCheckpoint) -> io::Result<Option<Sibling>> {
         let own = (at.dev, at.inode);
         let holds = |file: &Sibling| file.holds(at.head, at.tail, at.offset);

@@ -36,14 +36,14 @@ pub fn tls(roots: Vec<Certificate<'static>>) -> TlsConfig {
         .build()
 }
 
-/// Whether an address may be asked: by https, or without on this machine.
+/// Returns whether `address` uses HTTPS, or HTTP on loopback.
 pub fn is_safe(address: &str) -> bool {
     let uri = address.parse::<Uri>();
     let is_https = uri.is_ok_and(|uri| uri.scheme_str() == Some("https") && uri.host().is_some());
     is_https || is_local(address)
 }
 
-/// Whether an address is asked on this machine, without TLS.
+/// Returns whether `address` uses plain HTTP on loopback.
 pub fn is_local(address: &str) -> bool {
     let Ok(uri) = address.parse::<Uri>() else { return false };
     let host = uri.host().unwrap_or_default().trim_matches(['[', ']']);
@@ -51,19 +51,19 @@ pub fn is_local(address: &str) -> bool {
     uri.scheme_str() == Some("http") && (is_loopback || host == "localhost")
 }
 
-/// Speaks to what these addresses allow.
+/// Returns an HTTP agent that only connects to allowed addresses.
 pub fn guarded_client(allowed: Allowed, timeout: Duration) -> ureq::Agent {
     let config = client(timeout)
         .max_redirects_will_error(false)
-        // What a proxy resolves cannot be looked at.
+        // Addresses that a proxy resolves could not be validated.
         .proxy(None)
         .tls_config(tls(roots()))
         .build();
     ureq::Agent::with_parts(config, DefaultConnector::default(), Guarded(allowed))
 }
 
-/// Finds addresses, and refuses those that a target may not have: the connection is made to what
-/// was looked at.
+/// A resolver that rejects disallowed addresses. The connection uses the validated result, which
+/// prevents DNS rebinding.
 #[derive(Debug)]
 struct Guarded(Allowed);
 

@@ -1,8 +1,8 @@
-//! The host: the only place of this crate that touches the clock, files and the environment.
+//! Adapters for the host's clock, files, sockets and environment. No other part of the crate
+//! accesses them directly.
 //!
-//! Everything here is a plain blocking adapter without decisions about events: which bytes there
-//! are ([`walk`]), reading them ([`read`], [`follow`], [`datagrams`]), where state lies
-//! ([`paths`]), what time it is ([`clock`]). Actors and formats are elsewhere.
+//! The adapters make no decisions about events. Start with [`walk`] (input discovery), [`read`],
+//! [`follow`] and [`datagrams`] (reading), [`paths`] (state directories) and [`clock`].
 
 pub mod address;
 pub mod clock;

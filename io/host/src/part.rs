@@ -1,23 +1,23 @@
-//! Bytes from the middle of a plain file.
+//! Random access to uncompressed files.
 
 use super::read::Error;
 use std::fs::File;
 use std::io::{self, Read, Seek, SeekFrom};
 use std::path::Path;
 
-/// How long a file is; `None` of a pipe, whose bytes come once.
+/// Returns the length of a file, or `None` for a pipe.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn length(path: &Path) -> Result<Option<u64>, Error> {
     let file = std::fs::metadata(path).map_err(named(path))?;
     Ok(file.is_file().then_some(file.len()))
 }
 
-/// Up to `most` bytes from `offset` on; fewer at the end of the file alone.
+/// Reads `max_len` bytes from `offset`, or fewer at the end of the file.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn part(path: &Path, offset: u64, most: u64) -> Result<Vec<u8>, Error> {
     let read = || {
         let (mut file, mut bytes) = (File::open(path)?, Vec::new());

@@ -1,18 +1,17 @@
-//! Where state lies on this host, after the XDG Base Directory Specification.
+//! Locates the state directory according to the XDG Base Directory Specification.
 
 use std::ffi::OsString;
 use std::path::PathBuf;
 
-/// The name of our folder.
 const NAME: &str = "watchfire";
 
-/// The folder for state: what was asked for, else `$XDG_STATE_HOME/watchfire`, else
+/// Returns the state directory: `explicit`, else `$XDG_STATE_HOME/watchfire`, else
 /// `~/.local/state/watchfire`, else `./.watchfire`. It need not exist yet.
 pub fn state_dir(asked: Option<PathBuf>) -> PathBuf {
     asked.unwrap_or_else(|| default_state_dir(|name| std::env::var_os(name)))
 }
 
-/// The default under an environment. The specification asks for relative paths to be ignored.
+/// Returns the default for an environment. The specification requires relative paths to be ignored.
 fn default_state_dir(env: impl Fn(&str) -> Option<OsString>) -> PathBuf {
     let folder = |name| env(name).map(PathBuf::from).filter(|p| p.is_absolute());
     if let Some(state) = folder("XDG_STATE_HOME") {

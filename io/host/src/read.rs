@@ -1,7 +1,6 @@
-//! Text of a file, a pipe or standard input, whatever it is packed in.
+//! Reads a file, a pipe or standard input, decompressing it if necessary.
 //!
-//! There are no lines here: a chunk may end anywhere. What is good before an error is given out
-//! before the error.
+//! Chunks are not aligned to lines. All valid data before an error is returned before the error.
 
 use super::siblings::{END_BYTES, Mark};
 use super::walk::Place;
@@ -11,44 +10,37 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use unpacking::{Damage, Error as Refusal, Packing, Source, Unpacked};
 
-/// Bytes asked for at once: large enough that system calls cost nothing beside decoding, small
-/// enough to stay in the second-level cache on its way.
+/// The read size: large enough to amortize system calls, and small enough to stay in the L2 cache.
 pub const CHUNK_BYTES: usize = 128 << 10;
 
-/// Why bytes cannot be had.
+/// A failure to read an input.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The host says no.
     #[error("{name}: {source}")]
     Io {
-        /// The file.
         name: String,
-        /// What the host said.
         source: io::Error,
     },
-    /// Not a kind of file that we read.
+    /// The file type is not supported.
     #[error("{name}: {why}")]
     Unsupported {
-        /// The file.
         name: String,
-        /// What it is, and what to do.
+        /// The detected type, with advice.
         why: &'static str,
     },
-    /// Packed data end too early or are damaged. Everything before it was given out.
+    /// Compressed data is truncated or corrupt. Everything before that point was returned.
     #[error("{name}: {damage} at byte {packed} (byte {unpacked} unpacked)")]
     Damaged {
-        /// The file.
         name: String,
-        /// What is wrong with which packing.
         damage: Damage,
-        /// Packed bytes that were consumed.
+        /// The compressed bytes consumed.
         packed: u64,
-        /// Unpacked bytes that were given out.
+        /// The decompressed bytes returned.
         unpacked: u64,
     },
 }
 
-/// Counts what passes, readable from elsewhere.
+/// A reader that counts bytes into a shared counter.
 struct Counted<R> {
     inner: R,
     count: Arc<AtomicU64>,
@@ -68,7 +60,7 @@ impl<R: Seek> Seek for Counted<R> {
     }
 }
 
-/// For what reads to the end and needs no place to go on from.
+/// For callers that read to the end and need no resume position.
 impl Read for ByteSource {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = if self.seen.is_empty() {
@@ -83,21 +75,22 @@ impl Read for ByteSource {
     }
 }
 
-/// The text of one input, from its beginning.
+/// The decompressed content of one input.
 pub struct ByteSource {
     name: String,
     text: Unpacked,
-    /// What was looked at and not given out yet.
+    /// Bytes that were peeked but not yet returned.
     seen: Vec<u8>,
     consumed: Arc<AtomicU64>,
     produced: u64,
 }
 
 impl ByteSource {
-    /// Opens a place and looks at its first bytes.
+    /// Opens an input and detects its format.
     ///
     /// # Errors
-    /// [`Error::Io`] when it cannot be opened, [`Error::Unsupported`] for what is no text log.
+    /// Returns [`Error::Io`] if it cannot be opened, and [`Error::Unsupported`] if it is not a text
+    /// log.
     pub fn open(place: &Place) -> Result<Self, Error> {
         let name = place.to_string();
         let Place::File(path) = place else { return Self::new(name, io::stdin()) };
@@ -109,7 +102,7 @@ impl ByteSource {
         }
     }
 
-    /// From any reader.
+    /// Wraps any reader.
     pub fn new(name: String, reader: impl Read + Send + 'static) -> Result<Self, Error> {
         Self::unpack(name, reader, |reader| Source::Stream(Box::new(reader)))
     }
@@ -130,10 +123,11 @@ impl ByteSource {
         }
     }
 
-    /// Appends at most [`CHUNK_BYTES`] to `out`; 0 at the end. A pipe gives what it has.
+    /// Appends up to [`CHUNK_BYTES`] to `out` and returns their number, or 0 at the end. A pipe
+    /// returns the bytes available.
     ///
     /// # Errors
-    /// Only after everything good before the error was given out; there is nothing after it.
+    /// An error is final, and is returned only after all valid data before it.
     pub fn read_chunk(&mut self, out: &mut Vec<u8>) -> Result<usize, Error> {
         let before = out.len();
         out.resize(before + CHUNK_BYTES, 0);
@@ -147,10 +141,10 @@ impl ByteSource {
         read.map_err(|source| self.explain(source))
     }
 
-    /// The next bytes, which are given out again: at least so many, or fewer at the end.
+    /// Returns at least `bytes` upcoming bytes, or fewer at the end, without consuming them.
     ///
     /// # Errors
-    /// As [`ByteSource::read_chunk`].
+    /// See [`ByteSource::read_chunk`].
     pub fn peek(&mut self, bytes: usize) -> Result<&[u8], Error> {
         while self.seen.len() < bytes {
             let before = self.seen.len();
@@ -166,15 +160,14 @@ impl ByteSource {
         Ok(&self.seen)
     }
 
-    /// Passes over the first bytes, as when going on after a restart. False if there are not so
-    /// many.
+    /// Skips `bytes` bytes. Returns `false` if the input is shorter.
     pub fn skip(&mut self, bytes: u64) -> Result<bool, Error> {
         let skipped = io::copy(&mut self.by_ref().take(bytes), &mut io::sink());
         Ok(skipped.map_err(|e| self.explain(e))? == bytes)
     }
 
-    /// Passes over the first `offset` bytes, and marks the last of them. `None` if there are not so
-    /// many, or if they do not end with those that are marked.
+    /// Skips `offset` bytes and returns a fingerprint of the last ones. Returns `None` if the input
+    /// is shorter or they do not match `tail`.
     pub fn pass(&mut self, offset: u64, tail: Mark) -> Result<Option<Mark>, Error> {
         let (length, mut bytes) = (offset.min(END_BYTES as u64), Vec::new());
         if !self.skip(offset - length)? {
@@ -189,23 +182,23 @@ impl ByteSource {
         explain(self.name.clone(), source, self.consumed(), self.produced)
     }
 
-    /// How the bytes are packed.
+    /// Returns the compression format.
     pub const fn packing(&self) -> Packing {
         self.text.packing()
     }
 
-    /// What was left out or passed over so far, and why, a sentence each.
+    /// Returns a description of each part skipped so far.
     pub fn problems(&self) -> Vec<String> {
         self.text.problems()
     }
 
-    /// Bytes taken from the host so far, packed if the source is: compare with
+    /// Returns the raw bytes read so far, before decompression. Compare with
     /// [`Input::size`](super::walk::Input::size) for progress.
     pub fn consumed(&self) -> u64 {
         self.consumed.load(Ordering::Relaxed)
     }
 
-    /// Unpacked bytes given out so far: the offset of the next one.
+    /// Returns the offset of the next decompressed byte.
     pub const fn offset(&self) -> u64 {
         self.produced
     }
@@ -234,7 +227,7 @@ mod tests {
         (0..n).flat_map(|i| format!("{i}\trecord {}\n", i * i).into_bytes()).collect()
     }
 
-    /// All good bytes, and the error after them.
+    /// Returns all valid bytes and the error that follows them.
     fn drain(bytes: Vec<u8>) -> (Vec<u8>, Option<Error>) {
         let mut s = ByteSource::new("t".into(), Cursor::new(bytes)).unwrap();
         let mut out = Vec::new();
@@ -273,7 +266,7 @@ mod tests {
             panic!("{error:?}")
         };
         assert_eq!((damage.what, at, unpacked), ("cut off", cut as u64, out.len() as u64));
-        // Cut inside of the trailer: all is good, and still it is told.
+        // Truncation inside the trailer loses no data.
         assert_eq!(drain(packed[..packed.len() - 3].to_vec()).0, text);
     }
 
@@ -328,7 +321,7 @@ mod tests {
         assert!(why(b"\x04\x22\x4d\x18 rest".to_vec()).contains("decompress it first"));
     }
 
-    /// A pipe that hands out its line and then waits for ever.
+    /// A pipe that returns one line and panics if it is read again.
     struct Slow(Option<&'static [u8]>);
 
     impl Read for Slow {

@@ -1,4 +1,4 @@
-//! One of the files that a followed log is made of, and a position in it that survives rotation.
+//! The files of a followed log, and positions in them that survive rotation.
 
 use super::siblings::{FileId, HEAD_BYTES, Mark, Sibling, TAIL_BYTES, by_id, modified};
 use serde::{Deserialize, Serialize};
@@ -12,14 +12,14 @@ use threat::codec;
 /// Version of an encoded [`FollowCheckpoint`].
 const CHECKPOINT_VERSION: u8 = 1;
 
-/// A position in a log that finds its place again after rotations.
+/// A position in a log that can be found again after rotation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FollowCheckpoint {
-    /// The followed path, for people.
+    /// The followed path, for display.
     pub path: String,
     /// The segment's number since following began.
     pub segment: u64,
-    /// Bytes of the segment that are done.
+    /// The processed bytes of the segment.
     pub offset: u64,
     /// The segment's device.
     pub dev: u64,
@@ -27,9 +27,9 @@ pub struct FollowCheckpoint {
     pub inode: u64,
     /// The segment's modification time, nanoseconds since the epoch.
     pub modified: i64,
-    /// The segment's first bytes.
+    /// A fingerprint of the segment's first bytes.
     pub head: Mark,
-    /// The bytes before `offset`.
+    /// A fingerprint of the bytes before `offset`.
     pub tail: Mark,
 }
 
@@ -40,26 +40,26 @@ impl FollowCheckpoint {
         file.is_some_and(|file| file.holds(self.head, self.tail, self.offset))
     }
 
-    /// For storing.
+    /// Encodes the checkpoint for storage.
     pub fn to_bytes(&self) -> Result<Vec<u8>, codec::Error> {
         codec::encode(CHECKPOINT_VERSION, self)
     }
 
-    /// From what was stored.
+    /// Decodes a stored checkpoint.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, codec::Error> {
         codec::decode(CHECKPOINT_VERSION, bytes)
     }
 }
 
-/// One of the files that a log is made of. Batches that came from it hold on to it, so that their
-/// position can be stored after the follower has gone on.
+/// One file of a log. Batches keep a reference to their segment, so that their position can be
+/// saved after the follower has moved on.
 #[derive(Debug)]
 pub struct Segment {
     pub path: String,
     pub number: u64,
     pub(crate) id: FileId,
     pub(crate) modified: i64,
-    /// `None` of a packed file.
+    /// `None` for a compressed file.
     pub file: Option<File>,
     /// The first bytes as they were read, up to [`HEAD_BYTES`].
     pub(crate) head: Mutex<Vec<u8>>,
@@ -75,17 +75,17 @@ impl Segment {
         Some(Self { path, number: 0, id, modified, file: Some(file), head })
     }
 
-    /// Counts the files that the log was made of since following began, across restarts.
+    /// Returns the segment's index since following began, across restarts.
     pub const fn number(&self) -> u64 {
         self.number
     }
 
-    /// A name that is the same after a restart: what ledger and counts are kept under.
+    /// Returns a name that is stable across restarts. It keys the ledger and the counts.
     pub fn name(&self) -> String {
         format!("{}@{}", self.path, self.number)
     }
 
-    /// Where its file lies now; `None` when it was moved far away, or deleted.
+    /// Returns the file's current path, or `None` if it was deleted or moved out of reach.
     pub fn file(&self) -> Option<PathBuf> {
         let path = Path::new(&self.path);
         let here = Sibling::at(path).ok().flatten().filter(|file| file.id == self.id);
@@ -93,11 +93,11 @@ impl Segment {
     }
 
     pub(crate) fn head(&self) -> Vec<u8> {
-        // Only whole values are ever put there, so a panic elsewhere left a good one.
+        // The value is always complete, so poisoning is harmless.
         self.head.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
 
-    /// The position after `offset` bytes of this segment.
+    /// Returns the checkpoint at `offset` in this segment.
     pub fn checkpoint(&self, offset: u64) -> FollowCheckpoint {
         let head = self.head();
         let mut mark = FollowCheckpoint {
@@ -115,7 +115,7 @@ impl Segment {
             let mut tail = vec![0; (offset as usize).min(TAIL_BYTES)];
             let start = offset - tail.len() as u64;
             let read = file.read_exact_at(&mut tail, start);
-            // Of a file that was truncated meanwhile these would be other bytes.
+            // If the file was truncated meanwhile, these bytes are not the original ones.
             if read.is_ok() && bytes_at(file, 0, &head).unwrap_or(false) {
                 mark.tail = Mark::of(&tail);
             }
@@ -124,7 +124,7 @@ impl Segment {
     }
 }
 
-/// Whether the file still has these bytes there.
+/// Returns whether the file still has `bytes` at `offset`.
 pub(crate) fn bytes_at(file: &File, place: u64, bytes: &[u8]) -> io::Result<bool> {
     let mut now = vec![0; bytes.len()];
     match file.read_exact_at(&mut now, place) {

@@ -1,8 +1,8 @@
-//! The files that a followed log was rotated into, and how to know one again.
+//! Finds the rotated files of a followed log and identifies them by content.
 //!
-//! Names are those of logrotate (`conn.log.1`, `conn.log-20250101`, either with `.gz` and the like)
-//! and Zeek (`conn.2025-01-01-00-00-00.log`). A file is known by its first and last bytes and by
-//! its inode, since inodes are used again and copies have others.
+//! It recognizes the naming of logrotate (`conn.log.1`, `conn.log-20250101`, optionally compressed)
+//! and Zeek (`conn.2025-01-01-00-00-00.log`). A file is identified by its first and last bytes as
+//! well as its inode, because inodes are reused and copies get new ones.
 
 use super::read::ByteSource;
 use super::walk::Place;
@@ -14,62 +14,61 @@ use std::io;
 use std::os::unix::fs::{FileExt, MetadataExt};
 use std::path::{Path, PathBuf};
 
-/// Bytes at a file's beginning that tell it from another: beyond the header lines of most logs.
+/// Leading bytes that distinguish one file from another: more than the header of most logs.
 pub const HEAD_BYTES: usize = 1_024;
 
-/// Bytes before the position of a log that was sent: whole lines, also of wide tables whose last
-/// columns are always the same.
+/// Bytes fingerprinted before a shipped log's position. This covers whole lines, even in wide
+/// tables whose last columns never change.
 pub const END_BYTES: usize = 4 << 10;
 
-/// As far as the header line of a table is followed to tell its file from another.
+/// The longest prefix that is fingerprinted, for tables with very long headers.
 pub const BEGINNING_BYTES: usize = 64 << 10;
 
-/// Bytes before a position that tell whether it is the same position: a line or two.
+/// Bytes fingerprinted before a follower's position: a line or two.
 pub(crate) const TAIL_BYTES: usize = 256;
 
-/// Files of a folder that are looked at; a folder with more is no log folder.
+/// Directory entries examined. A directory with more is not a log directory.
 const FOLDER_FILES: usize = 20_000;
 
-/// What rotation adds to the name of a log that it packs.
+/// The extensions of compressed rotated files.
 const PACKED: [&str; 4] = ["gz", "zst", "xz", "bz2"];
 
-/// The hash of some bytes of a file.
+/// The length and hash of a byte range in a file.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Mark {
-    /// How many bytes; 0 marks nothing.
+    /// The length in bytes. An empty fingerprint matches anything.
     pub len: u32,
-    /// First half of their BLAKE3.
+    /// The first half of the BLAKE3 hash.
     pub hash: [u8; 16],
 }
 
 impl Mark {
-    /// Marks these bytes.
     pub fn of(bytes: &[u8]) -> Self {
         let mut hash = [0; 16];
         hash.copy_from_slice(&blake3::hash(bytes).as_bytes()[..16]);
         Self { len: bytes.len() as u32, hash }
     }
 
-    /// Marks the end of these bytes.
+    /// Fingerprints the last [`END_BYTES`] of `bytes`.
     pub fn of_end(bytes: &[u8]) -> Self {
         Self::of(&bytes[bytes.len().saturating_sub(END_BYTES)..])
     }
 
-    /// Whether bytes end with those that are marked.
+    /// Returns whether `bytes` ends with the fingerprinted bytes.
     pub(crate) fn ends(&self, bytes: &[u8]) -> bool {
         let start = bytes.len().checked_sub(self.len as usize);
         self.len == 0 || start.is_some_and(|start| Self::of(&bytes[start..]) == *self)
     }
 
-    /// Whether bytes begin with those that are marked.
+    /// Returns whether `bytes` starts with the fingerprinted bytes.
     pub fn begins(&self, bytes: &[u8]) -> bool {
         let head = bytes.get(..self.len as usize);
         self.len == 0 || head.is_some_and(|head| Self::of(head) == *self)
     }
 }
 
-/// What tells a log from others by its first bytes: a kilobyte, or two lines where these are
-/// longer. The header line of a table may be, and is the same every day.
+/// Returns the prefix that identifies a log: a kilobyte or two lines, whichever is longer. A
+/// table's header line alone can exceed a kilobyte and is the same every day.
 pub fn beginning(bytes: &[u8]) -> &[u8] {
     let bytes = &bytes[..bytes.len().min(BEGINNING_BYTES)];
     let mut ends = bytes.iter().enumerate().filter(|(_, byte)| **byte == b'\n');
@@ -84,12 +83,12 @@ pub fn id(meta: &Metadata) -> FileId {
     (meta.dev(), meta.ino())
 }
 
-/// Modification time in nanoseconds since the epoch.
+/// Returns the modification time in nanoseconds since the epoch.
 pub(crate) fn modified(meta: &Metadata) -> i64 {
     meta.mtime().saturating_mul(1_000_000_000).saturating_add(meta.mtime_nsec())
 }
 
-/// A file that the log was, or is.
+/// A live or rotated file of a log.
 #[derive(Clone, Debug)]
 pub struct Sibling {
     pub path: PathBuf,
@@ -99,7 +98,7 @@ pub struct Sibling {
 }
 
 impl Sibling {
-    /// The file at `path`; `None` when there is none.
+    /// Returns the regular file at `path`, if there is one.
     pub fn at(path: &Path) -> io::Result<Option<Self>> {
         match fs::metadata(path) {
             Ok(meta) if meta.is_file() => Ok(Some(Self {
@@ -116,12 +115,11 @@ impl Sibling {
         }
     }
 
-    /// Whether its content is what was read before: the same beginning, at least `offset` bytes,
-    /// and the same bytes before `offset`.
+    /// Returns whether the file has at least `offset` bytes and matches both fingerprints.
     pub fn holds(&self, head: Mark, tail: Mark, offset: u64) -> bool {
         let tail_bytes = offset.min(END_BYTES as u64);
         if head.len as usize > BEGINNING_BYTES || u64::from(tail.len) > tail_bytes {
-            // No position of ours.
+            // The fingerprints are invalid.
             return false;
         }
         if self.packed {
@@ -137,7 +135,7 @@ impl Sibling {
             && (tail.len == 0 || marked(tail, offset - u64::from(tail.len)))
     }
 
-    /// As [`Sibling::holds`], of what was packed since.
+    /// Like [`LogFile::matches`], for a compressed file.
     fn packed_holds(&self, head: Mark, tail: Mark, offset: u64) -> bool {
         let opened = ByteSource::open(&Place::File(self.path.clone()));
         opened.is_ok_and(|mut source| {
@@ -147,12 +145,12 @@ impl Sibling {
     }
 }
 
-/// A name without what packing added to it.
+/// Strips a compression extension from `name`.
 fn unpacked(name: &str) -> &str {
     name.rsplit_once('.').filter(|(_, end)| PACKED.contains(end)).map_or(name, |(inner, _)| inner)
 }
 
-/// What stands between the parts of a rotated name: digits and what dates are written with.
+/// Returns the number or date that rotation added to `log` to form `name`.
 fn stamp<'a>(name: &'a str, log: &str) -> Option<&'a str> {
     let inner = unpacked(name);
     let after = inner.strip_prefix(log).or_else(|| {
@@ -164,8 +162,8 @@ fn stamp<'a>(name: &'a str, log: &str) -> Option<&'a str> {
     (stamp.starts_with(|c: char| c.is_ascii_digit()) && stamp.chars().all(date)).then_some(stamp)
 }
 
-/// Names of logs that a file of this name may have been rotated out of. Between a name and its
-/// extension only dates count: numbers there tell logs of several processes apart.
+/// Returns the log names that `name` could be a rotation of. Only a date counts before the
+/// extension, because numbers there distinguish the logs of parallel processes.
 fn logs(name: &str) -> impl Iterator<Item = String> {
     let inner = unpacked(name);
     let extension = inner.rsplit_once('.').map_or("", |(_, extension)| extension);
@@ -176,25 +174,25 @@ fn logs(name: &str) -> impl Iterator<Item = String> {
     })
 }
 
-/// Whether the log of one of these names was rotated into a file.
+/// Returns whether `file` is a rotation of another file in `all`.
 pub fn is_rotated(file: &Path, all: &BTreeSet<PathBuf>) -> bool {
     let name = file.file_name().and_then(OsStr::to_str);
     name.is_some_and(|name| logs(name).any(|log| all.contains(&file.with_file_name(log))))
 }
 
-/// Whether one log may have had both names, one after the other.
+/// Returns whether both names could belong to the same log.
 pub fn same_log(one: &str, other: &str) -> bool {
     let is = |log: &str| log == other || stamp(other, log).is_some();
     is(one) || logs(one).any(|log| is(&log))
 }
 
-/// The rotation number of `conn.log.3`; a date is longer.
+/// Parses a rotation number, as in `conn.log.3`. Longer stamps are dates.
 fn number(stamp: &str) -> Option<u32> {
     if stamp.len() <= 5 { stamp.parse().ok() } else { None }
 }
 
-/// The files that `log` was rotated into, oldest first, without `log` itself. Of one that lies
-/// there packed and unpacked (packing is under way) only the unpacked one.
+/// Returns the rotated files of `log`, oldest first. While a file is being compressed, only its
+/// uncompressed form is returned.
 pub(crate) fn rotated(log: &Path) -> io::Result<Vec<Sibling>> {
     let (Some(name), Some(folder)) = (log.file_name().and_then(OsStr::to_str), folder(log)) else {
         return Ok(Vec::new());
@@ -206,7 +204,7 @@ pub(crate) fn rotated(log: &Path) -> io::Result<Vec<Sibling>> {
         else {
             continue;
         };
-        // A file that vanishes while the folder is read is no sibling.
+        // Skip files that vanish during the scan.
         if let Ok(Some(sibling)) = Sibling::at(&path) {
             found.push((number(stamp), stamp.to_owned(), sibling));
         }
@@ -222,7 +220,7 @@ pub(crate) fn rotated(log: &Path) -> io::Result<Vec<Sibling>> {
     Ok(found.into_iter().map(|(.., s)| s).collect())
 }
 
-/// A file of the log's folder by its inode, whatever its name.
+/// Finds a file in the log's directory by inode.
 pub(crate) fn by_id(log: &Path, wanted: FileId) -> io::Result<Option<Sibling>> {
     let Some(folder) = folder(log) else { return Ok(None) };
     for entry in fs::read_dir(folder)?.take(FOLDER_FILES) {
@@ -234,7 +232,7 @@ pub(crate) fn by_id(log: &Path, wanted: FileId) -> io::Result<Option<Sibling>> {
     Ok(None)
 }
 
-/// A log whose folder is not there yet has no files.
+/// Treats a missing directory as empty.
 pub(crate) fn missing_folder<T: Default>(e: io::Error) -> io::Result<T> {
     if e.kind() == io::ErrorKind::NotFound { Ok(T::default()) } else { Err(e) }
 }

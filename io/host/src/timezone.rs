@@ -1,4 +1,4 @@
-//! The time zone of log timestamps that name none.
+//! The time zone of log timestamps that have none.
 
 use crate::clock::zone_rules;
 use jiff::tz::{Offset, TimeZone};

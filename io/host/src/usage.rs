@@ -1,86 +1,85 @@
-//! What this process has used of the machine, as Linux tells it.
+//! Resource usage and limits of processes, as reported by Linux.
 
 use std::fs;
 use std::path::Path;
 use std::time::Duration;
 
-/// Lets this process have as many files open as the system permits: shells give 1,024, and a node
-/// may follow more logs than that.
+/// Raises the open file limit to the hard limit. Shells default to 1,024, and a node may follow
+/// more logs than that.
 pub fn allow_files() {
     use rustix::process::{Resource, getrlimit, setrlimit};
     let mut limit = getrlimit(Resource::Nofile);
     limit.current = limit.maximum;
-    // Without it files that cannot be opened are told one by one.
+    // On failure, files that cannot be opened are reported individually.
     let _denied = setrlimit(Resource::Nofile, limit);
 }
 
-/// The most memory of a process that stands back: many times what a simulated cluster takes.
+/// The memory limit of a background process: many times the needs of a simulated cluster.
 const BEHIND_BYTES: u64 = 2 << 30;
 
-/// Puts this process behind all others of the machine: it gets what they leave of the processors,
-/// little memory, and is the first to end when there is none left.
+/// Makes this a background process: lowest CPU priority, limited memory, and first in line for the
+/// OOM killer.
 pub fn stand_back() {
     use rustix::process::{Resource, Rlimit, nice, setrlimit};
-    // Where one of these is not to be had, the others hold.
+    // Each setting is best effort.
     let most = Some(BEHIND_BYTES);
     let _denied = setrlimit(Resource::Data, Rlimit { current: most, maximum: most });
     let _denied = nice(19);
     let _denied = fs::write("/proc/self/oom_score_adj", "1000");
 }
 
-/// Puts this thread, and those that it starts, behind all others: on Linux each has a priority of
-/// its own.
+/// Gives this thread and its future children the lowest priority. Linux sets priorities per thread.
 pub fn give_way() {
     if cfg!(target_os = "linux") {
         let _denied = rustix::process::nice(19);
     }
 }
 
-/// Leaves the processor to others, on a thread that is no runtime's.
+/// Sleeps. Must not be called on a runtime thread.
 pub fn rest(time: Duration) {
     std::thread::sleep(time);
 }
 
-/// Free bytes on the disk with a folder, for who is not root; nothing where the host does not tell.
+/// Returns the bytes available to unprivileged users on the file system of `dir`, if known.
 pub fn room(folder: &Path) -> Option<u64> {
     let disk = rustix::fs::statvfs(folder).ok()?;
     Some(disk.f_bavail.saturating_mul(disk.f_frsize))
 }
 
-/// Clock ticks a second of `/proc/self/stat`: fixed at 100 in the kernel's interface to programs.
+/// Clock ticks per second in `/proc/self/stat`. The kernel ABI fixes this at 100.
 const TICKS: u64 = 100;
 
-/// Processor time of all threads so far; zero where the host does not tell.
+/// Returns the CPU time of all threads, or zero if it is unavailable.
 pub fn processor_time() -> Duration {
     time(&stat("self"), OWN)
 }
 
-/// That of the processes that this one started and has waited for.
+/// Returns the CPU time of the child processes that have been reaped.
 pub fn time_of_children() -> Duration {
     time(&stat("self"), WAITED_FOR)
 }
 
-/// That of another process, while it runs.
+/// Returns the CPU time of another running process.
 pub fn time_of(process: u32) -> Option<Duration> {
     let stat = stat(&process.to_string());
     stat.first().filter(|state| *state != "Z").map(|_| time(&stat, OWN))
 }
 
-/// The processes that another has started.
+/// Returns the IDs of a process's children.
 pub fn children(of: u32) -> Vec<u32> {
     let all = fs::read_dir("/proc").into_iter().flatten().flatten();
     let ids = all.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
     ids.filter(|id| stat(&id.to_string()).get(1) == Some(&of.to_string())).collect()
 }
 
-/// Where the ticks in user and in kernel mode stand in [`stat`].
+/// The index in [`stat`] of the user-mode ticks. The kernel-mode ticks follow.
 const OWN: usize = 11;
 const WAITED_FOR: usize = 13;
 
-/// What Linux tells of a process, from its state and its parent on.
+/// Returns the fields of `/proc/PID/stat`, starting with the state and the parent ID.
 fn stat(process: &str) -> Vec<String> {
     let stat = fs::read_to_string(format!("/proc/{process}/stat")).unwrap_or_default();
-    // The command name may hold blanks: count fields after its closing bracket.
+    // The command name may contain spaces, so split after its closing parenthesis.
     stat.rsplit(')').next().unwrap_or_default().split_whitespace().map(Into::into).collect()
 }
 
@@ -89,12 +88,12 @@ fn time(stat: &[String], at: usize) -> Duration {
     Duration::from_millis(ticks * 1_000 / TICKS)
 }
 
-/// The most memory that was resident at once, in MiB; 0 where the host does not tell.
+/// Returns the peak resident memory in MiB, or 0 if it is unavailable.
 pub fn peak_memory_mib() -> f64 {
     status_mib("VmHWM:")
 }
 
-/// The memory that is resident now, in MiB; 0 where the host does not tell.
+/// Returns the current resident memory in MiB, or 0 if it is unavailable.
 pub fn memory_mib() -> f64 {
     status_mib("VmRSS:")
 }

@@ -1,7 +1,7 @@
-//! From the paths that a person names to the inputs that can be read.
+//! Expands the paths given by a user into readable inputs.
 //!
-//! Folders are walked in sorted order, so that the same tree gives the same run. What cannot be
-//! read is a problem to report, never the end of the run.
+//! Directories are walked in sorted order, so the same tree gives the same run. An unreadable path
+//! is reported as a problem and never aborts the run.
 
 use super::siblings::is_rotated;
 use std::collections::BTreeSet;
@@ -12,21 +12,21 @@ use std::os::unix::fs::{FileTypeExt, MetadataExt};
 use std::path::{Path, PathBuf};
 use unpacking::{Packing, SNIFF_BYTES, sniff};
 
-/// Inputs of one run: a year of hourly logs of a dozen kinds. More is a wrong path, like `/`.
+/// Inputs per run: a year of hourly logs of a dozen kinds. More suggests a wrong path, such as `/`.
 pub const INPUTS: usize = 100_000;
 
-/// Folders inside of folders; deeper is a loop or a mistake.
+/// The deepest directory nesting. Anything deeper is a loop or a mistake.
 pub const DEPTH: usize = 32;
 
-/// Problems kept; a run over the wrong folder must not fill the screen or the memory.
+/// Problems retained, so that a run over the wrong directory cannot fill the screen or memory.
 pub const PROBLEMS: usize = 1_000;
 
-/// Where bytes come from.
+/// The location of an input.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
     /// Standard input.
     Stdin,
-    /// A file, or a pipe that was named.
+    /// A file or named pipe.
     File(PathBuf),
 }
 
@@ -39,54 +39,52 @@ impl fmt::Display for Place {
     }
 }
 
-/// Something to read.
+/// An input found by [`walk`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Input {
-    /// Where it is.
     pub place: Place,
-    /// Bytes as they lie there (packed, if so); `None` for pipes.
+    /// The size on disk, or `None` for pipes.
     pub size: Option<u64>,
-    /// How it is packed; pipes are looked at when they are opened.
+    /// The compression format. That of a pipe is detected when it is opened.
     pub packing: Packing,
 }
 
-/// Something that is not read, and why.
+/// A path that is skipped, with the reason.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{place}: {why}")]
 pub struct Problem {
-    /// What was named or found.
     pub place: Place,
-    /// Why it is not read, and what to do.
+    /// The reason, with advice.
     pub why: String,
 }
 
-/// What there is to read.
+/// The inputs found by [`walk`], and the paths that it skipped.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Walk {
-    /// In the order of the paths, and sorted within each folder.
+    /// In argument order, and sorted within each directory.
     pub inputs: Vec<Input>,
-    /// What is not read, at most [`PROBLEMS`].
+    /// At most [`MAX_PROBLEMS`].
     pub problems: Vec<Problem>,
-    /// Problems beyond those kept.
+    /// The number of problems beyond that limit.
     pub more_problems: u64,
-    /// Hidden files and folders found in folders: not read.
+    /// The number of hidden entries skipped in directories.
     pub hidden: u64,
-    /// Sockets, devices and pipes found in folders: not read.
+    /// The number of sockets, devices and pipes skipped in directories.
     pub special: u64,
-    /// Empty files, at most [`INPUTS`]: nothing to read yet.
+    /// Empty files, at most [`MAX_INPUTS`].
     pub empty: Vec<PathBuf>,
-    /// Files met before under another name or path: read once.
+    /// The number of files reached again by another path. Each is read once.
     pub repeated: u64,
 }
 
 impl Walk {
-    /// Bytes of all inputs whose size is known.
+    /// Returns the total size of the inputs whose size is known.
     pub fn known_bytes(&self) -> u64 {
         self.inputs.iter().filter_map(|i| i.size).sum()
     }
 }
 
-/// Expands what was named: files, folders with all that is in them, `-` for standard input.
+/// Expands files, directories (recursively) and `-` for standard input.
 pub fn walk(paths: &[PathBuf]) -> Walk {
     let mut walker = Walker::default();
     for path in paths {
@@ -99,9 +97,9 @@ pub fn walk(paths: &[PathBuf]) -> Walk {
     walker.out
 }
 
-/// Expands what was named into logs to follow, and what is left out: files that one of them was
-/// rotated into, since each of them would be judged again under its next name. Logs may be empty,
-/// and one that was named need not be there yet.
+/// Expands `paths` into logs to follow. Their rotated files are returned separately, because
+/// following them would analyze them again after each rename. Logs may be empty, and an explicitly
+/// named one need not exist yet.
 pub fn followed(paths: &[PathBuf]) -> (Walk, Vec<Place>) {
     use Packing::{EventLog, Journal, Tar, Utf16, Zip};
     let mut walked = walk(paths);
@@ -130,7 +128,7 @@ pub fn followed(paths: &[PathBuf]) -> (Walk, Vec<Place>) {
 #[derive(Default)]
 struct Walker {
     out: Walk,
-    /// Device and inode of everything met.
+    /// The device and inode of everything visited.
     met: BTreeSet<(u64, u64)>,
     stdin: bool,
 }
@@ -257,7 +255,7 @@ mod tests {
         let w = walk(&[root.to_owned(), root.join("c.log"), "-".into(), "-".into()]);
         assert_eq!(names(&w, root), ["a.log", "b/2.log", "b/deep/1.log", "c.log", "-"]);
         assert_eq!((w.hidden, w.special, w.empty.len()), (2, 1, 1));
-        // The link to a file, the link to the root, the file and stdin named again.
+        // The file link, the root link, the repeated file and the repeated stdin.
         assert_eq!(w.repeated, 4);
         assert_eq!(w.known_bytes(), 20);
         assert!(w.problems.is_empty(), "{:?}", w.problems);

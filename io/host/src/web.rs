@@ -9,12 +9,12 @@ use rustls::{RootCertStore, ServerConfig, SupportedProtocolVersion};
 use std::path::Path;
 use std::sync::Arc;
 
-/// Reads the certificates of a server, its own first, and its key. Where there are authorities for
-/// `clients`, who shows no certificate of theirs is turned away. It speaks these `versions` of TLS:
-/// what rustls speaks by itself depends on who else uses it.
+/// Builds a TLS server configuration from a certificate chain (leaf first) and key. If `clients`
+/// names CA certificates, clients must present a certificate issued by one. `versions` is explicit
+/// because the rustls default depends on the features that other crates enable.
 ///
 /// # Errors
-/// [`Error::Io`], [`Error::Content`].
+/// Fails if a file is unreadable or invalid.
 pub fn server(
     certificate: &Path,
     key: &Path,
@@ -38,7 +38,7 @@ pub fn server(
     Ok(config)
 }
 
-/// Believes who shows a certificate of these authorities.
+/// Returns a verifier that accepts client certificates issued by these CAs.
 fn verifier(authorities: &Path) -> Result<Arc<dyn ClientCertVerifier>, Error> {
     let content = |reason: String| Error::Content { path: authorities.to_owned(), reason };
     let mut roots = RootCertStore::empty();

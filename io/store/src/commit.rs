@@ -1,4 +1,4 @@
-//! The one write path: everything that a batch changed, in one transaction.
+//! The single write path, which applies all changes of a batch in one transaction.
 
 use crate::limits::THREATS;
 use crate::tables::{checkpoints, counts, entities, examples, exceptions, hours, ledger, threats};
@@ -8,51 +8,53 @@ use std::collections::BTreeMap;
 use threat::exception::{ExceptionId, Hidden};
 use threat::{Example, HourCounts, Threat, ThreatId};
 
-/// Everything that one batch, or several, changed. All of it is stored, or nothing.
+/// The changes of one or more batches, which are stored atomically.
 #[derive(Clone, Debug, Default)]
 pub struct Commit {
-    /// Positions of sources and states of actors, by name.
+    /// Source positions and actor state, by name.
     pub checkpoints: Vec<(String, Vec<u8>)>,
-    /// Checkpoints that are no longer needed; removed before `checkpoints` are put.
+    /// Checkpoints to delete, before `checkpoints` are written.
     pub forget_checkpoints: Vec<String>,
-    /// What became of each batch, in the order of each source.
+    /// One entry per batch, in source order.
     pub ledger: Vec<LedgerEntry>,
-    /// Threats that changed, whole. Of more than [`THREATS`] those seen last are kept.
+    /// The full state of each changed finding. Beyond [`MAX_FINDINGS`], the least recently seen
+    /// findings are evicted.
     pub threats: Vec<Threat>,
-    /// Counts of those threats per segment; one that reaches less far than the stored one is left
-    /// out.
+    /// The per-segment counts of these findings. A count whose offset does not exceed the stored
+    /// one is ignored.
     pub counts: Vec<Count>,
-    /// Examples by threat and number (below [`THREAT_EXAMPLES`](threat::limits::THREAT_EXAMPLES)).
+    /// Examples by finding and index, which must be below
+    /// [`MAX_FINDING_EXAMPLES`](threat::limits::MAX_FINDING_EXAMPLES).
     pub examples: Vec<(ThreatId, u32, Example)>,
-    /// Threats to forget, with their counts and examples; done before the others are put.
+    /// Findings to delete with their counts and examples, before the others are written.
     pub forget_threats: Vec<ThreatId>,
-    /// What is remembered of entities, in the place of what was.
+    /// Entity state entries, which replace older ones.
     pub entities: Vec<EntityState>,
-    /// Entries of it to forget, by workload, kind and key; removed before `entities` are put.
+    /// Entity state entries to delete, by workload, kind and key, before `entities` are written.
     pub forget_entities: Vec<(u32, u8, u64)>,
-    /// What was seen by hour, to be added to what is there.
+    /// Hourly counts to add to the stored ones.
     pub hours: Vec<HourCounts>,
-    /// Hourly counts from other nodes: of each count the greater one is kept.
+    /// Hourly counts from other nodes, merged by taking the maximum of each count.
     pub told_hours: Vec<HourCounts>,
-    /// What exceptions hid, to be added to what is there.
+    /// Suppression counts to add to the stored ones.
     pub hidden: BTreeMap<ExceptionId, Hidden>,
-    /// Synced to the disk before [`Store::commit`](crate::Store::commit) returns. Otherwise a crash
-    /// may lose it together with every later one, never a part of it.
+    /// Whether to fsync before [`Store::commit`](crate::Store::commit) returns. Otherwise a crash
+    /// may lose this commit and all later ones, but never part of a commit.
     pub durable: bool,
 }
 
-/// What a commit left out, since a replay must count nothing twice.
+/// The outcome of a commit, including the entries ignored to make replays idempotent.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Committed {
-    /// Counts that reach no further than the stored ones.
+    /// Counts whose offset did not exceed the stored one.
     pub stale_counts: u64,
-    /// Ledger entries inside of what is accounted for already.
+    /// Ledger entries for ranges that were already accounted for.
     pub stale_ledger: u64,
-    /// Old threats that were removed to stay within [`THREATS`].
+    /// Old findings evicted to stay within [`MAX_FINDINGS`].
     pub evicted: u64,
 }
 
-/// Writes everything but the end of the transaction.
+/// Applies the changes to `txn` without committing it.
 pub(crate) fn apply(txn: &WriteTransaction, c: &Commit) -> Result<Committed> {
     forget(txn, &c.forget_threats)?;
     if !(c.checkpoints.is_empty() && c.forget_checkpoints.is_empty()) {
@@ -88,7 +90,7 @@ pub(crate) fn apply(txn: &WriteTransaction, c: &Commit) -> Result<Committed> {
     Ok(done)
 }
 
-/// Forgets threats with their counts and examples.
+/// Deletes findings with their counts and examples.
 fn forget(txn: &WriteTransaction, those: &[ThreatId]) -> Result<()> {
     if !those.is_empty() {
         threats::remove(txn, those)?;

@@ -1,5 +1,5 @@
-//! One redb file of a schema: opening, committing, closing. [`Store`](crate::Store) is such a file
-//! with the tables of this crate; other crates keep files of their own.
+//! A redb file with a versioned schema. [`Store`](crate::Store) is one such file, and other crates
+//! use this module for their own.
 
 use crate::file::{self, Lock};
 use crate::limits::CACHE_BYTES_SIMULATED;
@@ -11,21 +11,24 @@ use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use crate::migrate::{Schema, Step, raise_schema};
 
-/// A file, held by this process. Share it by reference: reads run beside the one writer.
+/// A database file locked by this process. Share it by reference: readers run concurrently with the
+/// single writer.
 #[derive(Debug)]
 pub struct Database {
-    // Before the lock: fields are dropped in order, and the file must be closed before another may
-    // open it.
+    // Declared before the lock, because fields drop in order and the file must be closed before
+    // another process may open it.
     db: redb::Database,
     incarnation: u64,
-    /// A fatal error was returned; nothing is accepted after it.
+    /// Set after a fatal error, after which all writes are refused.
     failed: AtomicBool,
     _lock: Option<Lock>,
 }
 
-/// How every database is opened: page checksums are verified at each open (0.35 s for 514 MiB),
-/// since redb does not verify them on reads. That rebuilds redb's allocator state too, so quick
-/// repair, which would save it with every commit, gains nothing.
+/// Returns the builder used for every database.
+///
+/// redb does not verify page checksums on reads, so they are verified on every open (0.35 s for 514
+/// MiB). That also rebuilds the allocator state, so quick repair, which saves it on every commit,
+/// would gain nothing.
 fn builder(cache: usize) -> redb::Builder {
     let mut b = redb::Database::builder();
     b.set_cache_size(cache).set_check_integrity_on_open(true);
@@ -33,20 +36,20 @@ fn builder(cache: usize) -> redb::Builder {
 }
 
 impl Database {
-    /// Opens the file at `path`, or creates it with its folder. `cache` is in bytes.
+    /// Opens the file at `path`, creating it and its directory if needed. `cache` is in bytes.
     ///
     /// # Errors
-    /// [`Error::InUse`] when another process has it open, [`Error::Corrupt`] when a page or record
-    /// fails its checksum, [`Error::Newer`] when a newer build wrote it.
+    /// Returns [`Error::InUse`] if another process has it open, [`Error::Corrupt`] if a page or
+    /// record fails its checksum, and [`Error::Newer`] if a newer build wrote it.
     pub fn open(path: &Path, schema: &Schema, cache: usize) -> Result<Self> {
         Self::open_up_to(path, schema, 0, cache)
     }
 
-    /// Opens the file as [`Self::open`] does, but also accepts schema numbers up to `newest`, which
-    /// need no migration and are only written by [`raise_schema`].
+    /// Like [`Self::open`], but also accepts schema numbers up to `newest`, which need no migration
+    /// and are only written by [`raise_schema`].
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// See [`Self::open`].
     pub fn open_up_to(path: &Path, schema: &Schema, newest: u32, cache: usize) -> Result<Self> {
         file::make_folder(path)?;
         let lock = Lock::take(path)?;
@@ -66,19 +69,21 @@ impl Database {
         Self::new(db, schema, newest, Some(lock))
     }
 
-    /// Opens or creates the state on any backend, for tests and simulations. Its first creation is
-    /// not atomic: a power cut before this returned once leaves a backend that never opens.
+    /// Opens or creates a database on any backend, for tests and simulations.
+    ///
+    /// Creation is not atomic: a power cut before the first call returns leaves a backend that
+    /// cannot be opened.
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// See [`Self::open`].
     pub fn with_backend(backend: impl StorageBackend, schema: &Schema) -> Result<Self> {
         Self::with_backend_up_to(backend, schema, 0)
     }
 
-    /// Opens the state as [`Self::with_backend`] does, with `newest` as in [`Self::open_up_to`].
+    /// Like [`Self::with_backend`], with `newest` as in [`Self::open_up_to`].
     ///
     /// # Errors
-    /// As [`Self::open`].
+    /// See [`Self::open`].
     pub fn with_backend_up_to(
         backend: impl StorageBackend,
         schema: &Schema,
@@ -93,18 +98,18 @@ impl Database {
         Ok(Self { db, incarnation, failed: AtomicBool::new(false), _lock: lock })
     }
 
-    /// How often this state was opened, this time included. Part of every name that must not be
-    /// used twice by an owner that lost its memory.
+    /// Returns how often this database has been opened, including this time. It makes identifiers
+    /// unique across restarts.
     pub const fn incarnation(&self) -> u64 {
         self.incarnation
     }
 
-    /// Stores all that `f` writes or nothing; if durable, returns after the disk has it (two
-    /// syncs).
+    /// Runs `f` in a transaction and commits atomically. If `durable`, returns only after the data
+    /// is on disk, which takes two fsyncs.
     ///
     /// # Errors
-    /// After a fatal one (see [`Error::is_fatal`]) end the process; the outcome is unknown and
-    /// every further call fails. After another one nothing was stored.
+    /// After a fatal error (see [`Error::is_fatal`]), the outcome is unknown, all further writes
+    /// fail, and the process must exit. After any other error, nothing was stored.
     pub fn write<T>(
         &self,
         durable: bool,
@@ -120,23 +125,23 @@ impl Database {
         }))
     }
 
-    /// The state as of the last commit.
+    /// Returns a snapshot as of the last commit.
     ///
     /// # Errors
-    /// A fatal one: the disk failed.
+    /// Returns a fatal error if the disk fails.
     pub fn read(&self) -> Result<ReadTransaction> {
         self.guard(self.db.begin_read().map_err(Error::from))
     }
 
-    /// Closes the file. Dropping does it too, without telling of errors.
+    /// Closes the file. Dropping the database does so too, but ignores errors.
     ///
     /// # Errors
-    /// A fatal one: the disk failed.
+    /// Returns a fatal error if the disk fails.
     pub fn close(self) -> Result<()> {
         Ok(self.db.close()?)
     }
 
-    /// Remembers that the end has come.
+    /// Marks the database as failed if `result` is a fatal error.
     fn guard<T>(&self, result: Result<T>) -> Result<T> {
         if result.as_ref().is_err_and(Error::is_fatal) {
             self.failed.store(true, Ordering::Release);
@@ -145,8 +150,8 @@ impl Database {
     }
 }
 
-/// A transaction. Durable ones commit in two phases: with one phase, a failed sync followed by more
-/// commits and a power cut can leave a corrupt file.
+/// Starts a write transaction with two-phase commit. With one phase, a failed fsync followed by
+/// more commits and a power cut can corrupt the file.
 fn begin(db: &redb::Database, durable: bool) -> Result<WriteTransaction> {
     let mut txn = db.begin_write()?;
     txn.set_durability(if durable { Durability::Immediate } else { Durability::None })?;

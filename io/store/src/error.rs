@@ -1,4 +1,4 @@
-//! Why the store could not do it.
+//! Storage errors.
 
 use std::path::PathBuf;
 use threat::codec;
@@ -7,10 +7,10 @@ const NEWER: &str = "the state was written by a newer release";
 const NEWER_ADVICE: &str = "it is not damaged, so do not delete it. Run the newer release, or \
                             restore a backup made before the upgrade";
 
-/// Why the store could not do it. See [`Error::is_fatal`] for which of these end the process.
+/// A storage error. [`Error::is_fatal`] determines whether the process must exit.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Another process has this state open.
+    /// Another process has the database open.
     #[error(
         "the state {path} is in use by {holder}: stop that one, or give this one another state \
          folder"
@@ -18,79 +18,76 @@ pub enum Error {
     InUse {
         /// The database file.
         path: PathBuf,
-        /// The other process, as far as known.
+        /// A description of the other process.
         holder: String,
     },
-    /// The disk failed: an I/O error, a failed sync, no space. **End the process; never retry.**
-    /// After a failed sync nobody knows which pages reached the disk, and a second sync that
-    /// succeeds proves nothing. The store refuses everything from then on; opening it again in a
-    /// new process finds the last acknowledged state.
+    /// The disk failed with an I/O error, a failed fsync or no space. **Exit the process; never
+    /// retry.**
+    ///
+    /// After a failed fsync it is unknown which pages reached the disk, and a later successful
+    /// fsync proves nothing. The store refuses all further writes. Reopening it in a new process
+    /// recovers the last acknowledged state.
     #[error("the disk under the state failed, the process must end: {0}")]
     Fatal(#[source] Box<redb::Error>),
-    /// Stored bytes are not what was written. **End the process**; a node wipes its state and joins
-    /// as a new one.
+    /// The stored data is corrupt. **Exit the process.** A node must wipe its state and rejoin as a
+    /// new node.
     #[error("the state is corrupt ({what}): move it away and start with an empty one")]
     Corrupt {
-        /// What was found wrong, and where.
+        /// The defect and its location.
         what: String,
     },
-    /// Written by a newer build.
+    /// The file was written by a newer build.
     #[error("{NEWER} (schema {found}, this build knows {known}): {NEWER_ADVICE}")]
     Newer {
-        /// The schema of the file.
+        /// The file's schema version.
         found: u32,
-        /// The newest schema of this build.
+        /// The newest schema version that this build supports.
         known: u32,
     },
-    /// A record is intact, but in a format that only a newer build reads. **End the process.**
+    /// A record is intact, but in a format that only a newer build can read. **Exit the process.**
     #[error("{NEWER} ({what}): {NEWER_ADVICE}")]
     NewerRecord {
-        /// The record, and why it cannot be decoded.
+        /// The record and the decoding error.
         what: String,
     },
-    /// A value is over its limit; nothing was written.
+    /// A value exceeds its limit. Nothing was written.
     #[error("{what}: {found} is over the limit of {limit}")]
     Limit {
-        /// What is too large.
+        /// The kind of value.
         what: &'static str,
-        /// Its size.
         found: usize,
-        /// The limit.
         limit: usize,
     },
-    /// A ledger entry overlaps what is accounted for already without lying inside of it: some
-    /// events would be counted twice. Nothing was written.
+    /// A ledger entry partially overlaps the accounted range, which would count some events twice.
+    /// Nothing was written.
     #[error("ledger of {name}: {start}..{end} overlaps what is accounted for up to {accounted}")]
     Overlap {
-        /// The source.
         name: String,
-        /// First byte of the entry.
+        /// The entry's start offset.
         start: u64,
-        /// Byte after the entry.
+        /// The entry's end offset, exclusive.
         end: u64,
-        /// The source's last accounted byte.
+        /// The end of the source's accounted range.
         accounted: u64,
     },
-    /// A value does not encode; nothing was written.
+    /// A value could not be encoded. Nothing was written.
     #[error(transparent)]
     Encode(#[from] codec::Error),
-    /// The file system around the database: folder, lock file, renaming.
+    /// A file system operation failed, such as creating the directory, locking or renaming.
     #[error("{path}: {source}")]
     Files {
-        /// What was touched.
         path: PathBuf,
-        /// What went wrong.
         source: std::io::Error,
     },
 }
 
 impl Error {
-    /// The process must end: the disk or the data on it can no longer be trusted.
+    /// Returns whether the process must exit because the disk or its data cannot be trusted.
     pub const fn is_fatal(&self) -> bool {
         matches!(self, Self::Fatal(_) | Self::Corrupt { .. } | Self::NewerRecord { .. })
     }
 
-    /// Classifies a failure to decode `what`, whose bytes have passed their checksum.
+    /// Classifies a failure to decode `subject`, whose bytes have passed their checksum.
     pub fn undecodable(what: &str, error: &codec::Error) -> Self {
         let what = format!("{what}: {error}");
         if error.suggests_newer_release() {
@@ -100,7 +97,7 @@ impl Error {
         }
     }
 
-    /// For mapping what the file system says about `path`.
+    /// Returns a function that wraps an I/O error on `path`.
     pub(crate) fn files(path: &std::path::Path) -> impl FnOnce(std::io::Error) -> Self {
         let path = path.to_owned();
         move |source| Self::Files { path, source }
@@ -111,7 +108,7 @@ impl From<redb::Error> for Error {
     fn from(error: redb::Error) -> Self {
         match error {
             redb::Error::Corrupted(what) => Self::Corrupt { what },
-            // Not the beginning of a database.
+            // The file does not start with a database header.
             redb::Error::Io(error) if error.kind() == std::io::ErrorKind::InvalidData => {
                 Self::Corrupt { what: error.to_string() }
             }
@@ -123,7 +120,7 @@ impl From<redb::Error> for Error {
     }
 }
 
-/// Every error of redb goes through its sum type.
+/// Converts each redb error type through `redb::Error`.
 macro_rules! from_redb {
     ($($kind:ident),*) => {$(
         impl From<redb::$kind> for Error {
@@ -142,7 +139,7 @@ from_redb!(
     SetDurabilityError
 );
 
-/// Refuses what is over its limit.
+/// Fails if `found` exceeds `limit`.
 pub(crate) fn check(what: &'static str, found: usize, limit: usize) -> Result<(), Error> {
     if found > limit { Err(Error::Limit { what, found, limit }) } else { Ok(()) }
 }

@@ -1,5 +1,4 @@
-//! The file around the database: its folder, its lock, and a first creation that a power cut cannot
-//! leave half done.
+//! File handling for the database: its directory, its lock, and crash-safe creation.
 
 use crate::{Error, Result};
 use std::fs::{self, DirBuilder, File, OpenOptions, TryLockError};
@@ -7,10 +6,10 @@ use std::io::{Read, Seek, Write};
 use std::os::unix::fs::DirBuilderExt;
 use std::path::{Path, PathBuf};
 
-/// Only the owner may look at the state: examples hold raw log lines.
+/// Only the owner may read the state, because examples contain raw log lines.
 const FOLDER_MODE: u32 = 0o700;
 
-/// Bytes of the lock file that are read to name its holder.
+/// The maximum number of bytes read from a lock file to identify its holder.
 const HOLDER_BYTES: u64 = 32;
 
 fn beside(path: &Path, suffix: &str) -> PathBuf {
@@ -19,7 +18,7 @@ fn beside(path: &Path, suffix: &str) -> PathBuf {
     name.into()
 }
 
-/// The folder of `path`.
+/// Returns the directory that contains `path`.
 fn folder(path: &Path) -> &Path {
     match path.parent() {
         Some(p) if !p.as_os_str().is_empty() => p,
@@ -27,22 +26,23 @@ fn folder(path: &Path) -> &Path {
     }
 }
 
-/// Makes the folder of `path` if it is not there.
+/// Creates the directory of `path` if it is missing.
 pub(crate) fn make_folder(path: &Path) -> Result<()> {
     let folder = folder(path);
     DirBuilder::new().recursive(true).mode(FOLDER_MODE).create(folder).map_err(Error::files(folder))
 }
 
-/// Holds a path for this process until dropped. The kernel lets go when the process dies,
-/// however it dies.
+/// An exclusive lock on a path, held until dropped. The kernel releases it however the process
+/// exits.
 #[derive(Debug)]
 pub struct Lock(#[expect(dead_code, reason = "held for its lock")] File);
 
 impl Lock {
-    /// Takes the lock of `path`, which is a file beside it, or says who has it.
+    /// Locks `path` through a sibling `.lock` file.
     ///
     /// # Errors
-    /// [`Error::InUse`] with the holder, [`Error::Files`].
+    /// Returns [`Error::InUse`] with the holder if the path is locked, and [`Error::Files`] on I/O
+    /// errors.
     pub fn take(path: &Path) -> Result<Self> {
         let name = beside(path, ".lock");
         let mut file = OpenOptions::new()
@@ -65,7 +65,7 @@ impl Lock {
             }
             Err(TryLockError::Error(e)) => return Err(Error::files(&name)(e)),
         }
-        // Only there to name us to others: the lock itself is what counts.
+        // The PID only identifies the holder in error messages. The lock itself provides exclusion.
         file.set_len(0)
             .and_then(|()| file.rewind())
             .and_then(|()| writeln!(file, "{}", std::process::id()))
@@ -74,8 +74,10 @@ impl Lock {
     }
 }
 
-/// Lets `create` make the database under a temporary name, then syncs it, gives it its name and
-/// syncs the folder. A cut before the end leaves no file of that name. Call with the lock held.
+/// Creates a file atomically. The caller must hold the lock.
+///
+/// `create` writes it under a temporary name. It is then synced and renamed, and the directory is
+/// synced. A crash before the rename leaves no file at `path`.
 pub(crate) fn create(path: &Path, create: impl FnOnce(&Path) -> Result<()>) -> Result<()> {
     let new = beside(path, ".new");
     match fs::remove_file(&new) {

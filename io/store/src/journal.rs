@@ -1,16 +1,17 @@
-//! A journal before a database: what is appended is on the disk after one write and one sync, where
-//! a durable commit of redb takes two syncs and writes every page on the way to its record anew.
+//! A write-ahead journal in front of a database. An append is durable after one write and one
+//! fsync, whereas a durable redb commit takes two fsyncs and rewrites every page on the path to its
+//! record.
 //!
-//! The file is two areas of one size, written in turns. What an area holds is moved into the
-//! database while the other one is written; the database remembers up to which generation it has
-//! everything, and a generation is one filling of an area. A frame begins at a sector that no other
-//! frame touches, so a torn write harms nothing that was acknowledged, and has the sum of its
-//! header and bytes. After a cut the frames that are not in the database are read again; the last
-//! one may be torn, since it was not acknowledged then.
+//! The file has two areas of equal size, which are written alternately. Each filling of an area is
+//! a generation. One area is flushed to the database while the other is written, and the database
+//! records the generation up to which it is complete.
 //!
-//! After a failed sync the page cache shows frames that the disk may not have. Whoever reads them
-//! after that must write them to the database, durably, before anything else: then the disk has
-//! them.
+//! Frames are sector-aligned, so a torn write cannot damage an acknowledged frame, and each has a
+//! checksum over its header and payload. After a crash, the frames that are not in the database are
+//! replayed. The last one may be torn, in which case it was never acknowledged.
+//!
+//! After a failed fsync, the page cache may show frames that are not on disk. The reader must
+//! therefore commit replayed frames durably to the database before doing anything else.
 
 use crate::limits::SECTOR;
 use crate::{Error, Result, file};
@@ -20,32 +21,32 @@ use std::fs::OpenOptions;
 use std::path::Path;
 use threat::mutants::{Mutant, is_live};
 
-/// Bytes of the header of a frame: generation, frames of the generation before, number in its own
-/// generation, length, sum.
+/// The size of a frame header: generation, frame count of the previous generation, index within
+/// this generation, length and checksum.
 const HEADER: usize = 24;
 
-/// Bytes of zeros that are written at once when the file is made.
+/// The size of each write when zero-filling a new file.
 const ZEROS: usize = 64 << 10;
 
-/// The file.
+/// An open journal file.
 #[derive(Debug)]
 pub struct Journal {
     backend: Box<dyn StorageBackend>,
     area: u64,
     generation: u64,
-    /// Frames of the generation before.
+    /// The number of frames in the previous generation.
     before: u32,
-    /// Frames of this one.
+    /// The number of frames in this generation.
     frames: u32,
-    /// Where the next one goes, in its area.
+    /// The offset of the next frame within the area.
     at: u64,
     buffer: Vec<u8>,
 }
 
-/// What an area holds of a generation.
+/// The valid frames of one generation.
 struct Found {
     frames: Vec<Vec<u8>>,
-    /// What its frames say of the generation before.
+    /// The frame count of the previous generation, according to these frames.
     before: u32,
 }
 
@@ -66,17 +67,17 @@ fn sum(header: &[u8], bytes: &[u8]) -> u32 {
     h.finalize()
 }
 
-/// The bytes that a frame takes.
+/// Returns the on-disk size of a frame with a payload of `length` bytes.
 fn taken(length: usize) -> u64 {
     ((HEADER + length) as u64).next_multiple_of(SECTOR)
 }
 
 impl Journal {
-    /// Opens the journal at `path`, or makes it with areas of so many bytes. Whoever has the
-    /// database has the journal: there is no lock of its own.
+    /// Opens the journal at `path`, or creates it with two areas of `area` bytes. The database's
+    /// lock also protects the journal.
     ///
     /// # Errors
-    /// [`Error::Files`], [`Error::Fatal`].
+    /// Returns [`Error::Files`] or [`Error::Fatal`] on I/O errors.
     pub fn open(path: &Path, area: u64) -> Result<Self> {
         let files = || Error::files(path);
         if !path.try_exists().map_err(files())? {
@@ -90,15 +91,15 @@ impl Journal {
         Self::with_backend(FileBackend::new(file)?, area)
     }
 
-    /// As [`Self::open`], on any backend.
+    /// Like [`Self::open`], but on any backend.
     ///
     /// # Errors
-    /// [`Error::Fatal`].
+    /// Returns [`Error::Fatal`] if the backend fails.
     pub fn with_backend(backend: impl StorageBackend, area: u64) -> Result<Self> {
         let area = area.next_multiple_of(SECTOR);
         let zeros = vec![0; ZEROS];
-        // Written, not only made longer: a sync of a block that was never written has to wait for
-        // the file system's own journal.
+        // Write zeros instead of only extending the file, because an fsync of a never-written block
+        // must wait for the file system's own journal.
         let mut length = backend.len().map_err(disk)?;
         if length < area * 2 {
             backend.set_len(area * 2).map_err(disk)?;
@@ -118,10 +119,11 @@ impl Journal {
         (generation % 2) * self.area
     }
 
-    /// All frames since the beginning of a generation, in their order.
+    /// Returns all frames from the start of generation `from`, in order.
     ///
     /// # Errors
-    /// [`Error::Corrupt`] when one is damaged that others follow, [`Error::Fatal`].
+    /// Returns [`Error::Corrupt`] if a frame other than the last is damaged, and [`Error::Fatal`]
+    /// if the disk fails.
     pub fn replay(&self, from: u64) -> Result<Vec<Vec<u8>>> {
         let (mut first, second) = (self.scan(from)?, self.scan(from + 1)?);
         if !second.frames.is_empty() && second.before as usize != first.frames.len() {
@@ -153,10 +155,10 @@ impl Journal {
         if more { Err(damaged()) } else { Ok(found) }
     }
 
-    /// Whether nothing was ever appended: frames stay until others take their place.
+    /// Returns whether nothing was ever appended. Frames are never erased, only overwritten.
     ///
     /// # Errors
-    /// [`Error::Fatal`].
+    /// Returns [`Error::Fatal`] if the disk fails.
     pub fn is_blank(&self) -> Result<bool> {
         let mut header = [0; HEADER];
         for generation in 0..2 {
@@ -168,22 +170,23 @@ impl Journal {
         Ok(true)
     }
 
-    /// Begins a generation; what its area held must be in the database.
+    /// Starts a generation. The previous contents of its area must already be in the database.
     pub fn begin(&mut self, generation: u64) {
         (self.generation, self.before) = (generation, self.frames);
         (self.frames, self.at) = (0, 0);
     }
 
-    /// The generation that is written.
+    /// Returns the generation being written.
     pub const fn generation(&self) -> u64 {
         self.generation
     }
 
-    /// Appends a frame and returns when it is on the disk; false, and nothing is done, when it does
+    /// Appends a frame and returns once it is durable. Returns `false`, writing nothing, if it does
     /// not fit.
     ///
     /// # Errors
-    /// [`Error::Fatal`]: end the process, the outcome is unknown.
+    /// Returns [`Error::Fatal`] if the disk fails. The outcome is then unknown, and the process
+    /// must exit.
     pub fn append(&mut self, bytes: &[u8]) -> Result<bool> {
         let takes = taken(bytes.len());
         if self.at + takes > self.area {
@@ -214,8 +217,8 @@ fn damaged() -> Error {
     Error::Corrupt { what: "a frame of the journal that others follow".into() }
 }
 
-/// The bytes of the frame at the beginning of `area`, if it is this one, with the count of frames
-/// before its generation.
+/// Parses the frame at the start of `area`, if it has the given generation and index and a valid
+/// checksum. Returns the previous generation's frame count and the payload.
 fn frame(area: &[u8], generation: u64, wanted: u32) -> Option<(u32, &[u8])> {
     let (header, rest) = area.split_at_checked(HEADER)?;
     let (before, length) = (u32::from_le_bytes(number(header, 8)), number(header, 16));
@@ -235,7 +238,7 @@ mod tests {
 
     const AREA: u64 = 8 * SECTOR;
 
-    /// Appends until the power goes, moving areas into `database` as an owner does.
+    /// Appends until the power fails, flushing full areas to `database` as a real owner would.
     fn run(journal: &mut Journal, rng: &mut Rng, database: &mut Database) {
         for _ in 0..200 {
             let bytes: Vec<u8> = (0..rng.below(900)).map(|_| rng.below(256) as u8).collect();
@@ -243,7 +246,7 @@ mod tests {
             match journal.append(&bytes) {
                 Ok(true) => database.area.push(bytes),
                 Ok(false) => {
-                    // The area before this one is there by now.
+                    // By now the previous area has been flushed.
                     let area = std::mem::take(&mut database.area);
                     let former = std::mem::replace(&mut database.former, area);
                     database.moved.extend(former);
@@ -260,7 +263,7 @@ mod tests {
     struct Database {
         generation: u64,
         moved: Vec<Vec<u8>>,
-        /// Acknowledged, and in the journal only.
+        /// Frames that are acknowledged but only in the journal.
         former: Vec<Vec<u8>>,
         area: Vec<Vec<u8>>,
         flying: Option<Vec<u8>>,
@@ -306,13 +309,13 @@ mod tests {
         assert_eq!(journal.replay(6).unwrap().len(), 12);
         assert_eq!(journal.replay(7).unwrap().len(), 4);
         assert_eq!(journal.replay(8).unwrap().len(), 0);
-        // The third frame of the first area, and its last: another generation follows.
+        // Corrupt the third and the last frame of the first area, which another generation follows.
         for frame in [2, 7] {
             sim.flip(frame * SECTOR + 30, 1);
             assert!(matches!(journal.replay(6), Err(Error::Corrupt { .. })), "{frame}");
             sim.flip(frame * SECTOR + 30, 1);
         }
-        // The very last may be a torn one.
+        // The very last frame may be torn.
         sim.flip(AREA + 3 * SECTOR + 30, 1);
         assert_eq!(journal.replay(6).unwrap().len(), 11);
     }

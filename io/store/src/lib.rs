@@ -1,14 +1,17 @@
-//! What must outlive the process: checkpoints of sources, threats with their examples and counts,
-//! the ledger of verdicts, model bundles. One redb file, one write path.
+//! A node's durable state: source checkpoints, findings with their examples and counts, the verdict
+//! ledger and model bundles. It is one redb file with a single write path.
 //!
-//! [`Store::commit`] puts everything that a batch changed into one transaction, so that a source's
-//! position and what was counted up to it never part. [`Store::view`] reads one consistent state.
-//! There are no decisions here (what a threat is, when to keep an example), no threads and no
-//! clock. The one-writer rule of redb makes `commit` wait for another `commit`.
+//! [`Store::commit`] writes all changes of a batch in one transaction, so a source's position is
+//! always consistent with the counts up to it. redb allows one writer, so concurrent commits wait
+//! for each other. [`Store::view`] reads a consistent snapshot. The crate also provides the
+//! append-only [`journal`].
 //!
-//! Some of what is kept here as bytes has formats of its own. 0.1.0 brought these after `cd5ee86`,
-//! whose own are read unchanged: the content of bundles 3 (with their entities), feature schemas 3
-//! and entity state of kind 15 (habits of accounts), and randomised trees as a labelled model.
+//! This crate starts no threads, reads no clock, and leaves policy, such as which examples to
+//! store, to its callers. Start reading at [`Store`] and [`Commit`].
+//!
+//! Some values are opaque bytes with their own format versions. Release 0.1.0 writes bundle content
+//! version 3 (with entities), feature schema version 3, entity state of kind 15 (account habits),
+//! and randomized trees as a labeled model. It also reads the earlier formats.
 
 mod commit;
 pub mod database;
@@ -37,5 +40,5 @@ pub use tables::ledger::{Ledger, LedgerEntry};
 pub use tables::threats::{Order, Query, ThreatKey};
 pub use view::View;
 
-/// The result of everything in here.
+/// The result type of this crate.
 pub type Result<T> = std::result::Result<T, Error>;

@@ -1,58 +1,59 @@
-//! The limits of the store, each with its why.
+//! The limits of the store, each with its rationale.
 
-/// Page cache. Threats and indexes of a busy day fit; redb's own default of 1 GiB would be more
-/// than the whole process may use.
+/// The page cache size, which fits the findings and indexes of a busy day. redb's default of 1 GiB
+/// exceeds the memory budget of the whole process.
 pub const CACHE_BYTES: usize = 64 << 20;
 
-/// Page cache on a backend that is not a file: simulations hold many stores at once.
+/// The page cache size for simulated backends, because simulations hold many stores at once.
 pub const CACHE_BYTES_SIMULATED: usize = 8 << 20;
 
-/// Ledger entries kept one by one per source; older ones are folded into a sum. At 256 events a
-/// batch these are the last million events of a source, about 1 MB of disk.
+/// The number of individual ledger entries retained per source. Older ones are folded into a sum.
+/// At 256 events per batch, this covers the last million events in about 1 MB.
 pub const LEDGER_KEPT: u64 = 4_096;
 
-/// Entries folded at once, so that folding is rare and its cost is spread.
+/// The number of ledger entries folded at once, which amortizes the cost.
 pub const LEDGER_FOLD: u64 = 256;
 
-/// Bytes of one checkpoint: the state of a shard's hot entities stays under it.
+/// The maximum size of a checkpoint, which fits the hot entities of a shard.
 pub const CHECKPOINT_BYTES: usize = 256 << 20;
 
-/// Bytes of one entry of what is remembered of entities: the largest has about 1,100.
+/// The maximum size of an entity state entry. The largest real one is about 1,100 bytes.
 pub const ENTITY_BYTES: usize = 4_096;
 
-/// Bytes of a checkpoint's, source's or segment's name.
+/// The maximum size of a checkpoint, source or segment name.
 pub const KEY_BYTES: usize = 4_096;
 
-/// Hours of nodes that are kept, the latest ones: ten weeks of a hundred nodes, with an hour of a
-/// few sources some 200 bytes.
+/// The number of most recent node-hours retained: over ten weeks for a hundred nodes, at about 200
+/// bytes each with a few sources.
 pub const HOURS: u64 = 1 << 18;
 
-/// Bytes of a page of hours that is read at once, about: it fits into a frame between nodes.
+/// The approximate size of a page of hourly counts, which fits into one transport frame.
 pub const HOURS_PAGE_BYTES: usize = 1 << 20;
 
-/// Bytes of one model bundle.
+/// The maximum size of a model bundle.
 pub const BLOB_BYTES: usize = 256 << 20;
 
-/// Bytes of a bundle's metadata text.
+/// The maximum size of a bundle's metadata.
 pub const METADATA_BYTES: usize = 1 << 20;
 
-/// Labels of analysts. Each has up to three examples that every new bundle is taught, which takes
-/// about a millisecond a label.
+/// The maximum number of analyst labels. Each has up to three examples that are applied to every
+/// new bundle, at about a millisecond per label.
 pub const LABELS: usize = 4_096;
 
-/// Exceptions of people. Each is looked at with every verdict that is a threat, and nobody knows
-/// any more what more of them hide.
+/// The maximum number of exceptions. Each is checked against every flagged verdict, and more would
+/// be unmanageable.
 pub const EXCEPTIONS: usize = 1_024;
 
-/// Threats that are kept, those seen last; with their examples a million take up to some 10 GB.
-/// At a thousand new ones an hour they last for six weeks, at a hundred a day for decades.
+/// The number of most recently seen findings retained. A million take up to about 10 GB with their
+/// examples, and last six weeks at a thousand per hour or decades at a hundred per day.
 pub const THREATS: u64 = 1 << 20;
 
-/// Threats that one query gives at most; go on from the last one's key.
+/// The maximum number of findings per query. Paginate with the last finding's key.
 pub const LIST_THREATS: usize = 10_000;
 
-/// Ids that a search by prefix gives at most: enough to say that it is ambiguous, and among what.
+/// The maximum number of IDs that a prefix search returns: enough to report an ambiguity and its
+/// candidates.
 pub const FIND_IDS: usize = 16;
 
-/// Bytes that a disk writes at once or not at all, at least.
+/// The smallest unit that a disk writes atomically, in bytes.
 pub const SECTOR: u64 = 512;

@@ -1,24 +1,24 @@
-//! Bringing an older file to this build's schema, in one transaction: a power cut leaves it as it
-//! was or done.
+//! Schema migration. It runs in one transaction, so a power cut leaves the file either unchanged or
+//! fully migrated.
 //!
-//! To change a table: append a [`Step`] that rewrites its records. Steps are never edited or
-//! removed.
+//! To change a table, append a [`MigrationStep`] that rewrites its records. Never edit or remove a
+//! step.
 
 use crate::tables::{self, meta};
 use crate::{Error, Result};
 use redb::{Database, WriteTransaction};
 
-/// Brings a file from one schema to the next.
+/// A function that migrates a file from one schema version to the next.
 pub type Step = fn(&WriteTransaction) -> Result<()>;
 
-/// The tables of a file, and how older files become such.
+/// The tables of a file and the migrations that lead to them.
 #[derive(Clone, Copy, Debug)]
 pub struct Schema {
-    /// The schema of a file that no step has touched.
+    /// The schema version before the first step.
     pub first: u32,
-    /// Step `i` brings schema `first + i` to the one after it.
+    /// Step `i` migrates from version `first + i` to the next.
     pub steps: &'static [Step],
-    /// Creates every table that is not there, so that reads of an empty file find them.
+    /// Creates all missing tables, so that reads succeed on an empty file.
     pub create: Step,
 }
 
@@ -32,8 +32,8 @@ impl Schema {
 /// The schema of [`Store`](crate::Store).
 pub(crate) const SCHEMA: Schema = Schema { first: 1, steps: &[], create: tables::create };
 
-/// Creates the tables of a new file, or brings an older one up; then counts one opening more.
-/// Returns the incarnation.
+/// Creates the tables of a new file or migrates an older one, then increments and returns the
+/// incarnation.
 pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64> {
     let Schema { first, steps, .. } = *schema;
     let migrated = first + steps.len() as u32;
@@ -65,11 +65,11 @@ pub(crate) fn migrate(db: &Database, schema: &Schema, newest: u32) -> Result<u64
     Ok(incarnation)
 }
 
-/// Raises the file's schema number to at least `schema`, so that older builds report the file as
+/// Raises the file's schema version to at least `schema`, so that older builds report the file as
 /// newer instead of failing on its records.
 ///
 /// # Errors
-/// When the disk fails.
+/// Fails if the disk fails.
 pub fn raise_schema(txn: &WriteTransaction, schema: u32) -> Result<()> {
     let mut table = txn.open_table(meta::TABLE)?;
     if meta::get(&table, meta::SCHEMA)? < Some(u64::from(schema)) {
@@ -85,7 +85,7 @@ mod tests {
     use crate::{record, tables::checkpoints};
     use redb::{ReadableDatabase, ReadableTable};
 
-    /// Schema 0 of this test: checkpoints as bare bytes, without version and sum.
+    /// Writes this test's schema 0: checkpoints as raw bytes, without version or checksum.
     fn bare(db: &Database) {
         let txn = db.begin_write().unwrap();
         {
@@ -111,12 +111,12 @@ mod tests {
         Ok(())
     }
 
-    /// 0 → 1: seals the records.
+    /// 0 → 1: adds the version and checksum.
     fn seal(txn: &WriteTransaction) -> Result<()> {
         rewrite(txn, |k, v| (k.to_owned(), record::seal_bytes(1, k.as_bytes(), v)))
     }
 
-    /// 1 → 2: names begin with the kind of their owner.
+    /// 1 → 2: prefixes each name with its owner's kind.
     fn rename(txn: &WriteTransaction) -> Result<()> {
         rewrite(txn, |k, v| {
             let value = record::open_bytes("checkpoints", 1, k.as_bytes(), v).unwrap();

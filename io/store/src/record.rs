@@ -1,14 +1,14 @@
-//! How a record lies in a table: a version byte, the value, and a CRC-32 over the key and both.
+//! The record format: a version byte, the value, and a CRC-32 over the key and both.
 //!
-//! redb checks its page checksums when a file is opened, not on reads, so a bit that flips while
-//! the process runs would go unseen without this. The key is part of the sum, so that a value under
-//! another record's key is found too. Not a defence against someone who edits the file.
+//! redb verifies page checksums on open but not on reads, so a bit flip at runtime would otherwise
+//! go undetected. Including the key also detects a value stored under the wrong key. The checksum
+//! does not protect against tampering.
 
 use crate::{Error, Result};
 use serde::{Serialize, de::DeserializeOwned};
 use threat::codec;
 
-/// Bytes of the CRC-32 (IEEE 802.3, little-endian) at the end of a record.
+/// The size of the trailing CRC-32 (IEEE 802.3, little-endian).
 const CRC_BYTES: usize = 4;
 
 fn crc(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
@@ -18,14 +18,14 @@ fn crc(key: &[u8], frame: &[u8]) -> [u8; CRC_BYTES] {
     h.finalize().to_le_bytes()
 }
 
-/// The record of `value` under `key`, in the table's record `version`.
+/// Encodes `value` as a record for `key` with format `version`.
 pub fn seal<T: Serialize>(version: u8, key: &[u8], value: &T) -> Result<Vec<u8>> {
     let mut frame = codec::encode(version, value)?;
     frame.extend(crc(key, &frame));
     Ok(frame)
 }
 
-/// The record of bytes that are a value already.
+/// Wraps already encoded bytes in a record.
 pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
     let mut frame = Vec::with_capacity(value.len() + 1 + CRC_BYTES);
     frame.push(version);
@@ -35,7 +35,7 @@ pub fn seal_bytes(version: u8, key: &[u8], value: &[u8]) -> Vec<u8> {
     frame
 }
 
-/// The checked frame (version byte and value) of a record.
+/// Verifies a record's checksum and returns its version byte and value.
 fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     let corrupt = |why: &str| Error::Corrupt { what: format!("a record of {table} {why}") };
     let at = stored.len().checked_sub(CRC_BYTES).ok_or_else(|| corrupt("is cut off"))?;
@@ -43,16 +43,17 @@ fn frame<'a>(table: &str, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     if crc(key, frame) == sum { Ok(frame) } else { Err(corrupt("fails its checksum")) }
 }
 
-/// The value of a record.
+/// Verifies and decodes a record.
 ///
 /// # Errors
-/// [`Error::Corrupt`] when the CRC, the version or the encoding is not as written.
+/// Returns [`Error::Corrupt`] if the record is damaged, and [`Error::NewerRecord`] if a newer
+/// release wrote it.
 pub fn open<T: DeserializeOwned>(table: &str, version: u8, key: &[u8], stored: &[u8]) -> Result<T> {
     codec::decode(version, frame(table, key, stored)?)
         .map_err(|e| Error::undecodable(&format!("a record of {table}"), &e))
 }
 
-/// The bytes of a record sealed by [`seal_bytes`]. Errors as [`open`].
+/// Verifies a record from [`seal_bytes`] and returns its bytes. Fails like [`open`].
 pub fn open_bytes<'a>(table: &str, version: u8, key: &[u8], stored: &'a [u8]) -> Result<&'a [u8]> {
     match frame(table, key, stored)?.split_first() {
         Some((&found, value)) if found == version => Ok(value),

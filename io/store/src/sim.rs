@@ -1,8 +1,8 @@
-//! A simulated disk: keeps what was not synced apart, and can lose, tear or fail it.
+//! A simulated disk that tracks unsynced writes and can lose, tear or fail them.
 //!
-//! At a power cut every 512-byte sector written since the last sync is kept or lost by its own
-//! coin, so writes are lost, torn and reordered; length changes are kept up to some point.
-//! Everything is drawn from the seed. It models a disk that honours sync, unless told to ignore it.
+//! On a power cut, each 512-byte sector written since the last sync independently survives or is
+//! lost, so writes can be lost, torn and reordered. A prefix of the length changes survives. All
+//! choices derive from the seed. The disk honors sync unless configured to ignore it.
 
 use redb::StorageBackend;
 use std::io::{Error, ErrorKind, Result};
@@ -20,31 +20,30 @@ enum Op {
 #[derive(Debug)]
 struct Inner {
     rng: Rng,
-    /// What survives a power cut.
+    /// The contents that survive a power cut.
     durable: Vec<u8>,
-    /// What reads see: durable and everything since.
+    /// The contents that reads see, including unsynced writes.
     current: Vec<u8>,
-    /// What was done since the last sync, in order.
+    /// The operations since the last sync, in order.
     unsynced: Vec<Op>,
-    /// Backends of an earlier life can do nothing.
+    /// Incremented on every crash, which invalidates existing backends.
     life: u64,
-    /// Writes, syncs and length changes until the power goes.
+    /// The number of writes, syncs and length changes until the power fails.
     cut_in: Option<u64>,
     off: bool,
     fail_sync: bool,
     full: bool,
     ignore_sync: bool,
     syncs: u64,
-    /// Writes, syncs and length changes so far.
+    /// The total number of writes, syncs and length changes.
     changes: u64,
 }
 
-/// A disk that outlives the stores on it.
+/// A simulated disk that outlives the stores on it.
 #[derive(Clone, Debug)]
 pub struct SimDisk(Arc<Mutex<Inner>>);
 
 impl SimDisk {
-    /// An empty disk.
     pub fn new(seed: u64) -> Self {
         Self(Arc::new(Mutex::new(Inner {
             rng: Rng::fork(seed, "disk"),
@@ -63,23 +62,23 @@ impl SimDisk {
     }
 
     fn lock(&self) -> MutexGuard<'_, Inner> {
-        // A test that panics with the lock held has failed anyway.
+        // A test that panics while holding the lock has already failed.
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// The disk as redb sees it, in its present life.
+    /// Returns a redb backend that is valid until the next crash.
     pub fn backend(&self) -> SimBackend {
         SimBackend { disk: self.clone(), life: self.lock().life }
     }
 
-    /// The power goes after so many more writes, syncs and length changes: these and all later ones
-    /// fail until [`SimDisk::power_cut`] brings it back.
+    /// Fails the power after `operations` more writes, syncs and length changes. All later ones
+    /// fail until [`SimDisk::power_cut`] restores it.
     pub fn cut_after(&self, operations: u64) {
         self.lock().cut_in = Some(operations);
     }
 
-    /// Cuts the power and brings it back: unsynced sectors are lost or kept one by one, backends
-    /// handed out before are dead.
+    /// Simulates a power cycle: each unsynced sector may be lost, and existing backends become
+    /// invalid.
     pub fn power_cut(&self) {
         let disk = &mut *self.lock();
         let ops = std::mem::take(&mut disk.unsynced);
@@ -89,37 +88,36 @@ impl SimDisk {
         (disk.off, disk.cut_in, disk.fail_sync) = (false, None, false);
     }
 
-    /// The process dies and the machine lives: backends handed out before are dead, the page cache
-    /// (everything written) stays.
+    /// Simulates a process crash: existing backends become invalid, but the page cache survives.
     pub fn kill(&self) {
         let disk = &mut *self.lock();
         disk.life += 1;
         (disk.off, disk.cut_in) = (false, None);
     }
 
-    /// The next sync fails. What it should have written is marked clean, as kernels do: reads still
-    /// see it, some of its sectors never reach the disk, and a later sync does not write them.
+    /// Makes the next sync fail.
+    ///
+    /// As in real kernels, the dirty pages are then marked clean: reads still see them, some
+    /// sectors never reach the disk, and a later sync does not write them.
     pub fn fail_next_sync(&self) {
         self.lock().fail_sync = true;
     }
 
-    /// There is no room, or some again. What is there may not be written over either, as on file
-    /// systems that write everything elsewhere.
+    /// Sets whether the disk is full. Overwrites then fail too, as on copy-on-write file systems.
     pub fn fill(&self, full: bool) {
         self.lock().full = full;
     }
 
-    /// Whether there is no room.
     pub fn is_full(&self) -> bool {
         self.lock().full
     }
 
-    /// Syncs say yes and do nothing: a lying disk, to prove that the tests would notice.
+    /// Makes syncs succeed without persisting anything, to verify that the tests detect it.
     pub fn ignore_sync(&self, ignore: bool) {
         self.lock().ignore_sync = ignore;
     }
 
-    /// A disk as this one would be found after a power cut that loses everything not synced.
+    /// Returns a copy of the disk as it would be after losing all unsynced writes.
     pub fn as_synced(&self) -> Self {
         let copy = Self::new(0);
         {
@@ -130,32 +128,32 @@ impl SimDisk {
         copy
     }
 
-    /// Whether everything that was written was synced.
+    /// Returns whether there are no unsynced writes.
     pub fn is_synced(&self) -> bool {
         self.lock().unsynced.is_empty()
     }
 
-    /// Writes, syncs and length changes so far: while it stays, so does what a power cut leaves.
+    /// Returns the total number of writes, syncs and length changes. While it is constant, so are
+    /// the possible results of a power cut.
     pub fn changes(&self) -> u64 {
         self.lock().changes
     }
 
-    /// Syncs done so far.
     pub fn syncs(&self) -> u64 {
         self.lock().syncs
     }
 
-    /// The power is on: nothing that fails now may blame it.
+    /// Returns whether the power is on, in which case a failure cannot be attributed to it.
     pub fn powered(&self) -> bool {
         !self.lock().off
     }
 
-    /// BLAKE3 of what survives a power cut: equal for equal runs.
+    /// Returns the BLAKE3 hash of the durable contents, which is equal for equal runs.
     pub fn digest(&self) -> [u8; 32] {
         *blake3::hash(&self.lock().durable).as_bytes()
     }
 
-    /// Flips one bit of what is stored, under the file system's feet.
+    /// Flips one stored bit, bypassing the file system.
     pub fn flip(&self, byte: u64, bit: u8) {
         let disk = &mut *self.lock();
         for image in [&mut disk.durable, &mut disk.current] {
@@ -165,7 +163,7 @@ impl SimDisk {
         }
     }
 
-    /// Turns a bit in so many of the bytes that are not zero, as old disks do.
+    /// Simulates bit rot by flipping one bit in each of `bytes` random non-zero bytes.
     pub fn rot(&self, bytes: usize) {
         let disk = &mut *self.lock();
         for _ in 0..bytes {
@@ -180,7 +178,7 @@ impl SimDisk {
         }
     }
 
-    /// Every place at which these bytes are stored.
+    /// Returns every offset at which `bytes` are stored.
     pub fn find(&self, bytes: &[u8]) -> Vec<u64> {
         let disk = self.lock();
         let places = disk.current.windows(bytes.len()).enumerate();
@@ -189,12 +187,12 @@ impl SimDisk {
 }
 
 impl Inner {
-    /// Power cut or failed sync: keeps the sectors that the coin favours.
+    /// Persists a random subset of `ops`, as after a power cut or a failed sync.
     fn settle(&mut self, ops: Vec<Op>) {
-        // Length changes are kept up to some point in their order, as a journal would.
+        // A prefix of the length changes survives, as on a journaling file system.
         let lengths = ops.iter().filter(|op| matches!(op, Op::Length(_))).count();
         let mut kept = self.rng.below(lengths + 1);
-        // Each cut has its own luck, so that all-lost and all-kept happen too.
+        // Vary the survival rate per cut, so that losing all and losing none both occur.
         let keep = [0.0, 0.1, 0.5, 0.9, 1.0][self.rng.below(5)];
         for op in ops {
             match op {
@@ -227,12 +225,12 @@ impl Inner {
         }
     }
 
-    /// Whether something can be written.
+    /// Fails if the disk is full.
     fn room(&self) -> Result<()> {
         if self.full { Err(ErrorKind::StorageFull.into()) } else { Ok(()) }
     }
 
-    /// Counts an operation and says whether the power is on for it.
+    /// Counts an operation, and fails if the power is off.
     fn step(&mut self) -> Result<()> {
         self.changes += 1;
         match self.cut_in {
@@ -244,14 +242,14 @@ impl Inner {
     }
 }
 
-/// Writes what fits: a sector beyond a length that was lost is lost with it.
+/// Writes the part of `data` that fits. Sectors beyond a lost length change are lost too.
 fn put(image: &mut [u8], at: u64, data: &[u8]) {
     let at = (at as usize).min(image.len());
     let n = data.len().min(image.len() - at);
     image[at..at + n].copy_from_slice(&data[..n]);
 }
 
-/// One life of a [`SimDisk`], for redb.
+/// A redb backend for one incarnation of a [`SimDisk`].
 #[derive(Debug)]
 pub struct SimBackend {
     disk: SimDisk,
@@ -309,7 +307,7 @@ impl StorageBackend for SimBackend {
     fn write(&self, offset: u64, data: &[u8]) -> Result<()> {
         let mut disk = self.alive()?;
         disk.room()?;
-        // The write under which the power goes may reach the disk in part.
+        // The write during which the power fails may partially reach the disk.
         let powered = disk.step();
         let end = offset as usize + data.len();
         if disk.current.len() < end {

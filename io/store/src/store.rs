@@ -1,4 +1,4 @@
-//! The state of a node: its one write path and its views.
+//! The node's store, with its write operations and snapshots.
 
 use crate::database::Database;
 use crate::limits::CACHE_BYTES;
@@ -11,35 +11,37 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use threat::exception::{Exception, ExceptionId};
 use threat::{Label, ThreatId};
 
-/// The state of a node, in one file. Share it by reference: reads run beside the one writer.
+/// The durable state of a node, in one file. Share it by reference: readers run concurrently with
+/// the single writer.
 #[derive(Debug)]
 pub struct Store(Database, AtomicU64);
 
 impl Store {
-    /// Opens the state at `path`, or creates it with its folder.
+    /// Opens the store at `path`, creating it and its directory if needed.
     ///
     /// # Errors
-    /// As [`Database::open`].
+    /// See [`Database::open`].
     pub fn open(path: &Path) -> Result<Self> {
         Ok(Self(Database::open(path, &SCHEMA, CACHE_BYTES)?, AtomicU64::new(0)))
     }
 
-    /// Opens or creates the state on any backend, as [`Database::with_backend`].
+    /// Opens or creates a store on any backend. See [`Database::with_backend`].
     pub fn with_backend(backend: impl StorageBackend) -> Result<Self> {
         Ok(Self(Database::with_backend(backend, &SCHEMA)?, AtomicU64::new(0)))
     }
 
-    /// How often this state was opened, this time included. Part of every name that must not be
-    /// used twice by an owner that lost its memory.
+    /// Returns how often this store has been opened, including this time. It makes identifiers
+    /// unique across restarts.
     pub const fn incarnation(&self) -> u64 {
         self.0.incarnation()
     }
 
-    /// Stores all of it or nothing; if durable, returns after the disk has it (two syncs).
+    /// Stores `commit` atomically. If it is durable, returns only after the data is on disk, which
+    /// takes two fsyncs.
     ///
     /// # Errors
-    /// After a fatal one (see [`Error::is_fatal`](crate::Error::is_fatal)) end the process; the
-    /// outcome of this commit is unknown and every further call fails. After another one nothing
+    /// After a fatal error (see [`Error::is_fatal`](crate::Error::is_fatal)), the outcome is
+    /// unknown, all further writes fail, and the process must exit. After any other error, nothing
     /// was stored.
     pub fn commit(&self, commit: &Commit) -> Result<Committed> {
         let done = self.write(commit.durable, |txn| commit::apply(txn, commit))?;
@@ -47,7 +49,7 @@ impl Store {
         Ok(done)
     }
 
-    /// Returns the sum of [`Committed::evicted`] since the store was opened.
+    /// Returns the sum of [`CommitOutcome::evicted`] since the store was opened.
     pub fn evicted(&self) -> u64 {
         self.1.load(Ordering::Relaxed)
     }
@@ -57,19 +59,19 @@ impl Store {
         self.write(true, |_| Ok(()))
     }
 
-    /// Stores a blob durably and gives its BLAKE3.
+    /// Stores a blob durably and returns its BLAKE3 hash.
     pub fn put_blob(&self, bytes: &[u8]) -> Result<[u8; 32]> {
         self.write(true, |txn| blobs::write(txn, bytes))
     }
 
-    /// Removes a blob durably that was stored by itself; false if it was not there. Those of
-    /// bundles go with them.
+    /// Durably removes a standalone blob, and returns whether it existed. The blob of a bundle is
+    /// removed with the bundle.
     pub fn remove_blob(&self, hash: [u8; 32]) -> Result<bool> {
         self.write(true, |txn| blobs::remove(txn, hash))
     }
 
-    /// Stores a bundle with its bytes, durably and at once. Gives its BLAKE3; `bundle.hash` is
-    /// filled in from it.
+    /// Stores a bundle and its bytes atomically and durably. Sets `bundle.hash` to their BLAKE3
+    /// hash and returns it.
     pub fn put_bundle(&self, mut bundle: Bundle, bytes: &[u8]) -> Result<[u8; 32]> {
         self.write(true, |txn| {
             bundle.hash = blobs::write(txn, bytes)?;
@@ -78,43 +80,46 @@ impl Store {
         })
     }
 
-    /// Removes a bundle, with its bytes if no other bundle has the same; false if it was not there.
+    /// Removes a bundle, and its bytes unless another bundle shares them. Returns whether it
+    /// existed.
     pub fn remove_bundle(&self, version: u64) -> Result<bool> {
         self.write(true, |txn| bundles::remove(txn, version))
     }
 
-    /// Stores a label durably, in the place of an earlier one of the same finding.
+    /// Stores a label durably, replacing any earlier label of the same finding.
     ///
     /// # Errors
-    /// [`Error::Limit`](crate::Error::Limit) beyond [`LABELS`](crate::limits::LABELS).
+    /// Returns [`Error::Limit`](crate::Error::Limit) beyond
+    /// [`MAX_LABELS`](crate::limits::MAX_LABELS).
     pub fn put_label(&self, label: &Label) -> Result<()> {
         self.write(true, |txn| labels::write(txn, label))
     }
 
-    /// Takes a label back, durably; false if there was none.
+    /// Durably removes a finding's label, and returns whether it existed.
     pub fn remove_label(&self, finding: ThreatId) -> Result<bool> {
         self.write(true, |txn| labels::remove(txn, finding))
     }
 
-    /// Stores an exception durably, in the place of an earlier one for the same.
+    /// Stores an exception durably, replacing any earlier one with the same scope.
     ///
     /// # Errors
-    /// [`Error::Limit`](crate::Error::Limit) beyond [`EXCEPTIONS`](crate::limits::EXCEPTIONS).
+    /// Returns [`Error::Limit`](crate::Error::Limit) beyond
+    /// [`MAX_EXCEPTIONS`](crate::limits::MAX_EXCEPTIONS).
     pub fn put_exception(&self, exception: &Exception) -> Result<()> {
         self.write(true, |txn| exceptions::write(txn, exception))
     }
 
-    /// Removes an exception durably, with the count of what it hid; false if there was none.
+    /// Durably removes an exception and its suppression counts, and returns whether it existed.
     pub fn remove_exception(&self, id: ExceptionId) -> Result<bool> {
         self.write(true, |txn| exceptions::remove(txn, id))
     }
 
-    /// The state as of the last commit.
+    /// Returns a snapshot as of the last commit.
     pub fn view(&self) -> Result<View> {
         self.0.read().map(View::new)
     }
 
-    /// Closes the file. Dropping does it too, without telling of errors.
+    /// Closes the file. Dropping the store does so too, but ignores errors.
     pub fn close(self) -> Result<()> {
         self.0.close()
     }

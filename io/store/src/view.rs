@@ -1,4 +1,4 @@
-//! Reading one consistent state, untouched by commits that come later.
+//! Consistent snapshot reads, unaffected by later commits.
 
 use crate::tables::{
     blobs, bundles, checkpoints, counts, entities, examples, exceptions, hours, labels, ledger,
@@ -10,8 +10,8 @@ use std::collections::BTreeMap;
 use threat::exception::{Exception, ExceptionId, Hidden};
 use threat::{Example, HourCounts, Label, Threat, ThreatId};
 
-/// The state as of one commit. Every record read is checked; one that is not as written is
-/// [`Error::Corrupt`](crate::Error::Corrupt).
+/// A snapshot of the store as of one commit. Every record is verified on read, and a damaged one
+/// yields [`Error::Corrupt`](crate::Error::Corrupt).
 pub struct View {
     txn: ReadTransaction,
 }
@@ -21,23 +21,22 @@ impl View {
         Self { txn }
     }
 
-    /// A checkpoint's bytes.
     pub fn checkpoint(&self, name: &str) -> Result<Option<Vec<u8>>> {
         checkpoints::get(&self.txn, name)
     }
 
-    /// The names of checkpoints that begin with `prefix`, sorted.
+    /// Returns the sorted names of the checkpoints that start with `prefix`.
     pub fn checkpoint_names(&self, prefix: &str) -> Result<Vec<String>> {
         checkpoints::names(&self.txn, prefix)
     }
 
-    /// Hands out what is remembered of a workload's entities, by kind and key.
+    /// Calls `f` for each entity state entry of a workload, ordered by kind and key.
     pub fn each_entity(&self, workload: u32, f: impl FnMut(EntityState)) -> Result<()> {
         entities::each(&self.txn, workload, f)
     }
 
-    /// Some of that, by kind and key: what comes after an entry and has about so many bytes; and
-    /// whether nothing comes after it.
+    /// Returns a page of about `bytes` bytes of a workload's entity state following `after`, and
+    /// whether it is the last page.
     pub fn entities(
         &self,
         workload: u32,
@@ -47,64 +46,63 @@ impl View {
         entities::some(&self.txn, workload, after, bytes)
     }
 
-    /// A threat by its id.
     pub fn threat(&self, id: ThreatId) -> Result<Option<Threat>> {
         threats::get(&self.txn, id)
     }
 
-    /// How many threats there are.
     pub fn threat_count(&self) -> Result<u64> {
         threats::len(&self.txn)
     }
 
-    /// Threats by severity or time, at most [`LIST_THREATS`](crate::limits::LIST_THREATS) at once.
+    /// Returns one page of findings, at most
+    /// [`MAX_LISTED_FINDINGS`](crate::limits::MAX_LISTED_FINDINGS).
     pub fn threats(&self, query: &Query) -> Result<Vec<Threat>> {
         threats::list(&self.txn, query)
     }
 
-    /// Hands out every threat, by id.
+    /// Calls `f` for each finding, in ID order.
     pub fn each_threat(&self, f: impl FnMut(Threat)) -> Result<()> {
         threats::each(&self.txn, f)
     }
 
-    /// The ids that begin with these hexadecimal digits (as [`ThreatId`] displays them), at most
-    /// [`FIND_IDS`](crate::limits::FIND_IDS).
+    /// Returns up to [`MAX_PREFIX_MATCHES`](crate::limits::MAX_PREFIX_MATCHES) IDs whose
+    /// hexadecimal form starts with `prefix`.
     pub fn find_threats(&self, prefix: &str) -> Result<Vec<ThreatId>> {
         threats::find(&self.txn, prefix)
     }
 
-    /// The examples of a threat, by number.
+    /// Returns a finding's examples, in index order.
     pub fn examples(&self, id: ThreatId) -> Result<Vec<Example>> {
         examples::of(&self.txn, id)
     }
 
-    /// All labels, by finding.
+    /// Returns all labels, ordered by finding ID.
     pub fn labels(&self) -> Result<Vec<Label>> {
         labels::all(&self.txn)
     }
 
-    /// All exceptions, by id.
+    /// Returns all exceptions, ordered by ID.
     pub fn exceptions(&self) -> Result<Vec<Exception>> {
         exceptions::all(&self.txn)
     }
 
-    /// What exceptions have hidden.
+    /// Returns the suppression counts of each exception.
     pub fn hidden(&self) -> Result<BTreeMap<ExceptionId, Hidden>> {
         exceptions::hidden(&self.txn)
     }
 
-    /// The counts of a threat, by segment; their sum is what it was seen in all.
+    /// Returns a finding's counts per segment, which sum to its total count.
     pub fn counts(&self, id: ThreatId) -> Result<Vec<Count>> {
         counts::of(&self.txn, id)
     }
 
-    /// Hands out what was seen by hour and node from one hour on, in order.
+    /// Calls `f` for each node's hourly counts from hour `from` on, in order.
     pub fn each_hour(&self, from: i64, f: impl FnMut(HourCounts)) -> Result<()> {
         hours::each(&self.txn, from, f)
     }
 
-    /// The hours of nodes that are there after one of them (or, `with` it, from it on), each with
-    /// the sum of its counts; at most `most`.
+    /// Returns up to `limit` `(hour, node, sum of counts)` tuples following `after`. If
+    /// `inclusive`, starts at `after` itself.
     pub fn hour_heads(
         &self,
         after: Option<(i64, u64)>,
@@ -114,48 +112,47 @@ impl View {
         hours::heads(&self.txn, after, with, most)
     }
 
-    /// Of these hours of nodes those that are there, about
-    /// [`HOURS_PAGE_BYTES`](crate::limits::HOURS_PAGE_BYTES) at most.
+    /// Returns the counts that exist for the `(hour, node)` keys, up to about
+    /// [`HOURS_PAGE_BYTES`](crate::limits::HOURS_PAGE_BYTES).
     pub fn hours(&self, of: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
         hours::some(&self.txn, of)
     }
 
-    /// What became of a source's events.
+    /// Returns the ledger of a source.
     pub fn ledger(&self, source: &str) -> Result<Ledger> {
         ledger::of(&self.txn, source)
     }
 
-    /// The sources that the ledger knows, sorted.
+    /// Returns the sorted names of the sources in the ledger.
     pub fn ledger_sources(&self) -> Result<Vec<String>> {
         ledger::sources(&self.txn)
     }
 
-    /// Up to which byte a source's ledger goes; 0 for one that is not known.
+    /// Returns the end of a source's accounted range, or 0 for an unknown source.
     pub fn ledger_end(&self, source: &str) -> Result<u64> {
         ledger::end(&self.txn, source)
     }
 
-    /// A blob by its BLAKE3, which is checked again.
+    /// Returns a blob after verifying its BLAKE3 hash.
     pub fn blob(&self, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
         blobs::get(&self.txn, hash)
     }
 
-    /// A bundle by its version.
     pub fn bundle(&self, version: u64) -> Result<Option<Bundle>> {
         bundles::get(&self.txn, version)
     }
 
-    /// The bundle with the greatest version.
+    /// Returns the bundle with the highest version.
     pub fn latest_bundle(&self) -> Result<Option<Bundle>> {
         bundles::latest(&self.txn)
     }
 
-    /// All bundles, oldest first.
+    /// Returns all bundles, oldest first.
     pub fn bundles(&self) -> Result<Vec<Bundle>> {
         bundles::all(&self.txn)
     }
 
-    /// The schema of the file.
+    /// Returns the file's schema version.
     pub fn schema(&self) -> Result<u64> {
         meta::need(&self.txn.open_table(meta::TABLE)?, meta::SCHEMA)
     }

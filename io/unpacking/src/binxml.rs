@@ -1,27 +1,27 @@
-//! Binary XML, in which event logs keep their records, as JSON.
+//! Converts the binary XML of Windows event log records to JSON.
 //!
-//! A record names a template, which is kept once in each chunk, and gives the values for its
-//! places. The JSON has the form of common exports: attributes of an element are members of its
-//! `#attributes`, and named data are members of `EventData`. `None` is damage all through.
+//! A record references a template, stored once per chunk, and supplies the values for its
+//! substitutions. The JSON matches common exports: an element's attributes are under `#attributes`,
+//! and named data are members of `EventData`. Throughout this module, `None` means corrupt input.
 
 use serde_json::{Map, Value as Json};
 use std::cell::Cell;
 use std::ops::Range;
 
-/// Elements and templates in one another; records have about six.
+/// The maximum nesting of elements and templates. Real records have about six levels.
 const DEPTH: usize = 32;
 
-/// What the records of one chunk may grow to, so that a template that repeats a value, or itself,
-/// does no harm. Common ones grow to five times the chunk.
+/// The total size to which the records of one chunk may expand, which defeats templates that repeat
+/// a value or include themselves. Typical chunks expand fivefold.
 const ROOM: usize = 8 << 20;
 
-/// The records of a chunk.
+/// A decoder for the records of one chunk.
 pub(crate) struct Records<'a> {
     chunk: &'a [u8],
     room: Cell<usize>,
 }
 
-/// A place in a chunk, and where what begins there ends.
+/// A bounded read position within a chunk.
 #[derive(Clone, Copy)]
 struct At<'a> {
     chunk: &'a [u8],
@@ -37,7 +37,7 @@ impl<'a> At<'a> {
         Some(taken)
     }
 
-    /// The part of as many bytes that begins here.
+    /// Splits off a cursor over the next `bytes` bytes.
     fn part(&mut self, bytes: usize) -> Option<Self> {
         let at = self.at;
         self.take(bytes)?;
@@ -56,7 +56,7 @@ impl<'a> At<'a> {
         Some(unsigned(self.take(4)?) as usize)
     }
 
-    /// A text behind its length.
+    /// Reads a length-prefixed UTF-16 string.
     fn text(&mut self) -> Option<String> {
         let units = self.u16()?;
         Some(utf16(self.take(units * 2)?))
@@ -74,7 +74,7 @@ fn utf16(bytes: &[u8]) -> String {
     text
 }
 
-/// A value for a place of a template.
+/// A substitution value for a template.
 enum Given<'a> {
     Value(Json),
     Xml(At<'a>),
@@ -96,7 +96,7 @@ impl<'a> Records<'a> {
         Self { chunk, room: Cell::new(ROOM) }
     }
 
-    /// Writes the record that lies there as a line.
+    /// Appends the record in the range `record` to `out` as a line of JSON.
     pub fn write(&self, record: Range<usize>, out: &mut Vec<u8>) -> Option<()> {
         let mut at = At { chunk: self.chunk, at: record.start, end: record.end };
         let content = self.content(&mut at, None, 0)?;
@@ -116,8 +116,8 @@ impl<'a> Records<'a> {
         Some(())
     }
 
-    /// What lies between the tags of an element, or all of a stream. Within a template its `values`
-    /// take their places.
+    /// Parses the content of an element or a whole stream. Inside a template, `values` fill the
+    /// substitutions.
     fn content(
         &self,
         at: &mut At<'a>,
@@ -155,7 +155,7 @@ impl<'a> Records<'a> {
         depth: usize,
     ) -> Option<Element> {
         if values.is_some() {
-            at.u16()?; // on which value it depends
+            at.u16()?; // Dependency identifier.
         }
         at.u32()?;
         let name = self.name(at)?;
@@ -179,7 +179,7 @@ impl<'a> Records<'a> {
         }
     }
 
-    /// A name, which lies where it was used first.
+    /// Parses a name reference. The name is stored inline at its first use.
     fn name(&self, at: &mut At<'a>) -> Option<String> {
         let place = at.u32()?;
         let mut there = At { chunk: self.chunk, at: place, end: self.chunk.len() };
@@ -229,7 +229,7 @@ impl<'a> Records<'a> {
         Some(vec![Item::Value(text.into())])
     }
 
-    /// A template with the values that follow.
+    /// Parses a template instance and its substitution values.
     fn instance(&self, at: &mut At<'a>, depth: usize) -> Option<Vec<Item>> {
         at.take(5)?;
         let place = at.u32()?;
@@ -255,7 +255,7 @@ impl<'a> Records<'a> {
     }
 }
 
-/// A value of a kind.
+/// Converts a value of BinXML type `kind`.
 fn json(kind: u8, bytes: &[u8]) -> Json {
     let each = |size: usize| {
         Json::Array(bytes.chunks_exact(size).map(|one| json(kind & 0x7f, one)).collect())
@@ -297,7 +297,7 @@ fn guid(bytes: &[u8]) -> String {
     format!("{a:08X}-{b:04X}-{c:04X}-{}-{}", hex(&bytes[8..10]), hex(&bytes[10..]))
 }
 
-/// Tenths of microseconds since 1601.
+/// Converts a `FILETIME`: 100 ns ticks since 1601.
 fn file_time(time: u64) -> Json {
     const EPOCH: i64 = 11_644_473_600_000_000;
     let time = jiff::Timestamp::from_microsecond((time / 10) as i64 - EPOCH);
@@ -317,7 +317,7 @@ fn sid(bytes: &[u8]) -> String {
     format!("S-{}-{authority}{}", bytes[0], parts.collect::<String>())
 }
 
-/// One value of several: texts are parts of one.
+/// Combines values into one, concatenating them as text if there are several.
 fn whole(mut values: Vec<Json>) -> Json {
     if values.len() < 2 {
         return values.pop().unwrap_or_default();
@@ -366,7 +366,7 @@ impl Element {
         members.into()
     }
 
-    /// Its name and value; data that have a name go by that.
+    /// Returns the element's JSON name and value. A named `Data` element uses its `Name` attribute.
     fn member(mut self) -> (String, Json) {
         if matches!(self.name.as_str(), "Data" | "ComplexData")
             && let [(_, name)] = self.attributes.as_slice()
@@ -379,7 +379,7 @@ impl Element {
     }
 }
 
-/// Adds a member; those of one name become a list.
+/// Adds a member, collecting repeated names into a list.
 fn add(members: &mut Map<String, Json>, name: String, value: Json) {
     match members.get_mut(&name) {
         None => {

@@ -1,4 +1,4 @@
-//! Decompression, with errors that say what is wrong with which packing.
+//! Decompression, with errors that identify the format and the defect.
 
 use crate::frames::{Xz, Zstd};
 use crate::packing::Packing;
@@ -7,25 +7,26 @@ use flate2::bufread::MultiGzDecoder;
 use std::io::{self, BufReader, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Packed bytes buffered in front of a decoder.
+/// The size of the input buffer in front of a decoder.
 const PACKED_BYTES: usize = 64 << 10;
 
-/// Any bytes.
+/// A boxed byte stream.
 pub(crate) type Bytes = Box<dyn Read + Send>;
 
-/// Packed bytes that end too early or are not what was packed. Everything before was given out.
-/// It comes as the inner error of an [`io::Error`]: see [`Damage::of`].
+/// A truncated or corrupt input. All data before the defect has already been returned.
+///
+/// It is carried inside an [`io::Error`]; see [`CorruptInput::from_io_error`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{} data are {what}", packing.name())]
 pub struct Damage {
-    /// How they are packed.
+    /// The format in which the defect was found.
     pub packing: Packing,
-    /// `cut off`, `damaged`, or what to do.
+    /// `cut off`, `damaged`, or advice for the user.
     pub what: &'static str,
 }
 
 impl Damage {
-    /// What an error tells of damage, if it is that.
+    /// Extracts the defect from an I/O error, if it carries one.
     pub fn of(error: &io::Error) -> Option<Self> {
         error.get_ref()?.downcast_ref().copied()
     }
@@ -46,7 +47,8 @@ impl From<Damage> for io::Error {
     }
 }
 
-/// How the bytes below a decoder stand: decoders tell a short source in ways of their own.
+/// The state of a decoder's input. It is tracked separately, because each decoder reports
+/// truncation differently.
 #[derive(Default)]
 enum Below {
     #[default]
@@ -75,7 +77,7 @@ impl Read for Watched {
     }
 }
 
-/// Unpacks what was compressed, of one or more members.
+/// A decompressor for streams of one or more members.
 pub(crate) struct Decoder {
     inner: Bytes,
     packing: Packing,
@@ -103,7 +105,7 @@ impl Read for Decoder {
             if error.kind() == io::ErrorKind::Interrupted {
                 return error;
             }
-            // After an error some decoders would say that all is well and over.
+            // After an error, some decoders would report a clean end of stream.
             self.inner = Box::new(io::empty());
             if Damage::of(&error).is_some() {
                 return error;

@@ -1,7 +1,7 @@
-//! Windows event logs (EVTX): each record as a line of JSON.
+//! Converts Windows event logs (EVTX) to one line of JSON per record.
 //!
-//! A log is a header and chunks of 64 KiB, each of which can be read by itself. When a log is full
-//! its newest chunk takes the place of its oldest, so that the records begin anywhere.
+//! A log is a header followed by independent 64 KiB chunks. A full log overwrites its oldest chunk,
+//! so the oldest record may be anywhere in the file.
 
 use crate::binxml::Records;
 use crate::notes::Notes;
@@ -11,19 +11,19 @@ use std::io::{self, Read, SeekFrom};
 use std::iter::Chain;
 use std::ops::Range;
 
-/// Bytes of an event log that is no file and is held in memory: the 192 MiB that hardening guides
-/// ask of the security log, and some.
+/// The maximum size of a streamed event log, which must be buffered in memory. Hardening guides
+/// recommend 192 MiB for the Security log.
 pub(crate) const SPOOLED_BYTES: u64 = 256 << 20;
 
 const HEADER_BYTES: u64 = 4 << 10;
 const CHUNK_BYTES: u64 = 64 << 10;
 const CHUNK_HEADER_BYTES: usize = 512;
 
-/// Bytes before and behind what a record says.
+/// The sizes of the header and footer around a record's content.
 const RECORD_HEADER_BYTES: usize = 24;
 const RECORD_FOOTER_BYTES: usize = 4;
 
-/// Flags of a log that was copied while Windows wrote it, and of a chunk without checksums.
+/// `DIRTY` marks a log that was copied while in use, and `UNCHECKED` a chunk without checksums.
 const DIRTY: u32 = 1;
 const UNCHECKED: u32 = 4;
 
@@ -39,16 +39,16 @@ fn u64_at(bytes: &[u8], at: usize) -> u64 {
     number(bytes, at).map_or(0, u64::from_le_bytes)
 }
 
-/// An event log as text.
+/// A reader that yields an event log as JSON lines.
 pub(crate) struct EventLog {
     file: Box<dyn Seekable>,
     notes: Notes,
     dirty: bool,
-    /// Chunks that are not read yet, the oldest first.
+    /// The unread chunks, oldest first.
     chunks: Chain<Range<u64>, Range<u64>>,
     text: Vec<u8>,
     given: usize,
-    /// What ended the log before its end; told after what is there.
+    /// The error that truncated the input, returned after the available records.
     broken: Option<io::Error>,
 }
 
@@ -73,13 +73,13 @@ impl EventLog {
         })
     }
 
-    /// Turns a chunk into text.
+    /// Converts one chunk to text.
     fn chunk(&mut self, number: u64) -> io::Result<()> {
         let chunk = read_at(&mut self.file, HEADER_BYTES + number * CHUNK_BYTES, CHUNK_BYTES)?;
         if chunk.iter().all(|b| *b == 0) {
-            return Ok(()); // Room that was not used yet.
+            return Ok(()); // Preallocated but unused.
         }
-        // Of a chunk that was being written the checksums are old.
+        // A chunk that was still being written has stale checksums.
         if !is_chunk(&chunk) || !self.dirty && !is_whole(&chunk) {
             self.notes.damaged_chunk();
             return Ok(());
@@ -89,7 +89,7 @@ impl EventLog {
         let (mut at, mut last) = (CHUNK_HEADER_BYTES, None);
         loop {
             let (size, id) = (u32_at(&chunk, at + 4) as usize, u64_at(&chunk, at + 8));
-            // Behind the last record there may be some of a former use of the chunk.
+            // Stale records from the chunk's previous use may follow the last one.
             let newer = self.dirty && last.is_some_and(|last: u64| last.checked_add(1) == Some(id));
             let is_record = chunk.get(at..at + 4) == Some(b"**\0\0")
                 && size >= RECORD_HEADER_BYTES + RECORD_FOOTER_BYTES
@@ -126,7 +126,7 @@ impl Read for EventLog {
     }
 }
 
-/// Bytes of a file; fewer at its end.
+/// Reads up to `limit` bytes at offset `at`.
 fn read_at(file: &mut Box<dyn Seekable>, at: u64, most: u64) -> io::Result<Vec<u8>> {
     file.seek(SeekFrom::Start(at))?;
     let mut bytes = Vec::with_capacity(most as usize);
@@ -138,7 +138,7 @@ fn is_chunk(chunk: &[u8]) -> bool {
     chunk.starts_with(b"ElfChnk\0")
 }
 
-/// The chunk with the oldest records.
+/// Returns the index of the chunk with the oldest records.
 fn oldest(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     let mut oldest = (u64::MAX, 0);
     for number in 0..chunks {
@@ -151,7 +151,7 @@ fn oldest(file: &mut Box<dyn Seekable>, chunks: u64) -> io::Result<u64> {
     Ok(oldest.1)
 }
 
-/// Whether the checksums of a chunk hold.
+/// Returns whether a chunk's checksums are valid.
 fn is_whole(chunk: &[u8]) -> bool {
     let sum = |parts: &[Option<&[u8]>]| {
         let mut crc = Crc::new();

@@ -1,24 +1,25 @@
-//! The files of a zip archive one by one, for what is no log.
+//! Reads the files of a zip archive individually, for content other than logs.
 
 use crate::members::Archive as _;
 use crate::packing::Packing;
 use crate::zip::Zip;
 use std::io::{self, Read};
 
-/// Files with their paths, as they stand in a zip archive.
+/// A streaming reader over the files in a zip archive.
 pub struct Files(Zip);
 
 impl Files {
-    /// The archive from its first byte on.
+    /// Creates a reader. `archive` must be positioned at its first byte.
     pub fn of(archive: impl Read + Send + 'static) -> Self {
         Self(Zip::new(Box::new(archive)))
     }
 
-    /// The next file that is wanted by its path, with what is in it: `None` at the end.
+    /// Returns the path and contents of the next file that `is_wanted` accepts, or `None` at the
+    /// end.
     ///
     /// # Errors
-    /// When the archive is damaged, packed in a rare way, or the file is longer than `most` bytes
-    /// once it is unpacked.
+    /// Fails if the archive is corrupt, the file uses an unsupported method, or it is larger than
+    /// `max_bytes` when extracted.
     pub fn next(
         &mut self,
         most: usize,

@@ -1,4 +1,4 @@
-//! Zstandard and XZ of several members, around decoders that know one.
+//! Multi-member Zstandard and XZ readers, built on decoders that handle one member.
 
 use crate::codec::Damage;
 use crate::packing::Packing;
@@ -7,21 +7,20 @@ use ruzstd::decoding::{BlockDecodingStrategy, FrameDecoder};
 use std::io::{self, BufRead, Read};
 use xz4rust::{XzDecoder, XzError, XzNextBlockResult};
 
-/// Memory that a stream may ask for to look back: what `zstd` itself unpacks without being told to,
-/// and twice that of `xz -9`.
+/// The maximum window size: the default limit of `zstd`, and twice the window of `xz -9`.
 const WINDOW_BYTES: usize = 128 << 20;
 
-/// Memory of a common stream: that of `xz -6`.
+/// The window size of a typical stream, that of `xz -6`.
 const USUAL_WINDOW_BYTES: usize = 8 << 20;
 
 const TOO_WIDE: &str = "packed with a window of over 128 MiB: decompress them first";
 
 const DICTIONARY: &str = "packed with a dictionary: decompress them first (zstd -D)";
 
-/// A last block without content, and a checksum.
+/// An empty last block followed by a checksum.
 const LAST_BLOCK: [u8; 7] = [1, 0, 0, 0, 0, 0, 0];
 
-/// Unpacks the frames of Zstandard.
+/// A reader for concatenated Zstandard frames.
 pub(crate) struct Zstd<R> {
     packed: R,
     frame: FrameDecoder,
@@ -40,13 +39,13 @@ impl<R: BufRead> Zstd<R> {
         let one = BlockDecodingStrategy::UptoBlocks(1);
         if let Err(error) = self.frame.decode_blocks(&mut self.packed, one) {
             self.broken = Some(io::Error::other(error));
-            // The decoder holds back what later blocks may repeat, until the last one: there is
-            // none, so it gets one. That this works is no matter; the error is told.
+            // The decoder withholds its window until the last block, so supply an empty one to
+            // flush it. A failure is harmless, because the original error is reported.
             let _ = self.frame.decode_blocks(&LAST_BLOCK[..], BlockDecodingStrategy::All);
         }
     }
 
-    /// Begins the next frame; false when there is none.
+    /// Starts the next frame. Returns `false` if there is none.
     fn next(&mut self) -> io::Result<bool> {
         if self.packed.fill_buf()?.is_empty() {
             return Ok(false);
@@ -100,7 +99,7 @@ impl<R: BufRead> Read for Zstd<R> {
     }
 }
 
-/// Unpacks the streams of XZ.
+/// A reader for concatenated XZ streams.
 pub(crate) struct Xz<R> {
     packed: R,
     stream: Box<XzDecoder<'static>>,
@@ -119,7 +118,7 @@ impl<R: BufRead> Read for Xz<R> {
         loop {
             let packed = self.packed.fill_buf()?;
             if self.between {
-                // Streams may be filled up with zeros.
+                // Streams may be padded with zeros.
                 let zeros = packed.iter().take_while(|b| **b == 0).count();
                 if packed.is_empty() {
                     return Ok(0);

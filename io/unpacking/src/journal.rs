@@ -1,8 +1,8 @@
-//! Systemd's journal export format: each entry as a line of JSON, with the fields that
-//! `journalctl -o json` gives.
+//! Converts systemd's journal export format to one line of JSON per entry, with the fields of
+//! `journalctl -o json`.
 //!
-//! An entry is a line for each field and ends with an empty one. A value that is no plain text is
-//! written as its length and its bytes, behind a line with the field's name alone.
+//! An entry has one line per field and ends with an empty line. A binary field is a line with only
+//! its name, followed by the value's length and bytes.
 
 use crate::codec::{Bytes, Damage};
 use crate::notes::Notes;
@@ -10,13 +10,13 @@ use crate::packing::Packing;
 use serde_json::{Map, Value};
 use std::io::{self, BufRead, BufReader, Read};
 
-/// Bytes of a field that is given. The journal also holds what crashed programs left in memory.
+/// The maximum size of a field. The journal also stores core dumps.
 const FIELD_BYTES: u64 = 1 << 20;
 
-/// Bytes of an entry's fields together: more is no entry of a log.
+/// The maximum total size of an entry's fields. A larger entry is treated as corrupt.
 const ENTRY_BYTES: usize = 16 << 20;
 
-/// An export as text.
+/// A reader that yields a journal export as JSON lines.
 pub(crate) struct Journal {
     export: BufReader<Bytes>,
     notes: Notes,
@@ -29,14 +29,14 @@ impl Journal {
         Self { export: BufReader::new(export), notes, text: Vec::new(), given: 0 }
     }
 
-    /// Turns the next entry into a line; there is none after the last.
+    /// Converts the next entry to a line. Produces nothing at the end of the input.
     fn entry(&mut self) -> io::Result<()> {
         let mut fields = Map::new();
         let mut bytes = 0;
         while let Some((name, value)) = self.field()? {
             if name.is_empty() {
                 if fields.is_empty() {
-                    continue; // Several empty lines are as good as one.
+                    continue; // Skip consecutive empty lines.
                 }
                 break;
             }
@@ -58,7 +58,8 @@ impl Journal {
         Ok(())
     }
 
-    /// The next field, without a value when that is too long; an empty name where an entry ends.
+    /// Reads the next field. The value is `None` if it is too long, and the name is empty at the
+    /// end of an entry.
     fn field(&mut self) -> io::Result<Option<(String, Option<String>)>> {
         let mut line = Vec::new();
         let read = (&mut self.export).take(FIELD_BYTES).read_until(b'\n', &mut line)?;
@@ -99,7 +100,7 @@ impl Journal {
         Ok(Some((text(&line), kept.then(|| text(&value)))))
     }
 
-    /// Reads what has to be there.
+    /// Runs a read that must succeed, reporting EOF as truncation.
     fn whole(
         &mut self,
         read: impl FnOnce(&mut BufReader<Bytes>) -> io::Result<()>,

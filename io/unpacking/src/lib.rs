@@ -1,9 +1,11 @@
-//! Logs as they lie on disks to log text: whatever they are packed in, one stream of UTF-8, as it
-//! comes and in bounded memory.
+//! Turns log files into one stream of UTF-8 text, incrementally and in bounded memory.
 //!
-//! [`Unpacked`] looks at the first bytes, never at a name. Packings lie in one another: an archive
-//! may hold packed logs, and be packed itself. Anything that is not text is skipped and reported
-//! ([`Unpacked::problems`]); a source without any text is refused, with advice.
+//! It handles compression, archives, UTF-16, Windows event logs and journal exports. Formats are
+//! detected from the first bytes, never from the file name, and may be nested: an archive may
+//! contain compressed logs and be compressed itself. Content that is not text is skipped and
+//! reported by [`Unpacked::problems`]. A source without any text is rejected with advice.
+//!
+//! Parsing the text into events is left to the `parsers` crate. Start reading at [`Unpacked`].
 
 mod binxml;
 mod codec;

@@ -1,4 +1,4 @@
-//! The members of an archive, one after the other, as one text.
+//! Concatenates the members of an archive into one text stream.
 
 use crate::codec::{Bytes, Decoder};
 use crate::notes::Notes;
@@ -7,24 +7,24 @@ use crate::packing::Packing;
 use std::io::{self, Cursor, Read};
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// An archive that is read from its beginning to its end, as it comes.
+/// An archive that is read sequentially as a stream.
 pub(crate) trait Archive: Send {
-    /// Goes to the next file, past what is left of the present one.
+    /// Skips the rest of the current file and advances to the next.
     fn next(&mut self) -> io::Result<Option<Member>>;
 
-    /// Reads on in the present file.
+    /// Reads from the current file.
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize>;
 }
 
-/// A file of an archive.
+/// A file in an archive.
 pub(crate) struct Member {
-    /// Its path.
+    /// The path within the archive.
     pub name: String,
-    /// How the archive packed what is read of it, or why it cannot be read.
+    /// The compression that remains on the bytes read, or the reason the file is unreadable.
     pub packing: Result<Packing, &'static str>,
 }
 
-/// The present member of an archive that others read on.
+/// A reader for the current member of a shared archive.
 struct Present(Arc<Mutex<dyn Archive>>);
 
 impl Read for Present {
@@ -33,13 +33,14 @@ impl Read for Present {
     }
 }
 
-/// The text of all members that have one. The others are noted.
+/// The concatenated text of an archive's members. Members that are not text are reported as
+/// diagnostics.
 pub(crate) struct Members {
     archive: Arc<Mutex<dyn Archive>>,
     within: Within,
     notes: Notes,
     present: Option<(String, Bytes)>,
-    /// The member that could not be read to its end.
+    /// The member whose read failed, and the error.
     failed: Option<(String, io::Error)>,
     in_line: bool,
 }
@@ -50,13 +51,13 @@ impl Members {
         Self { archive, within, notes, present: None, failed: None, in_line: false }
     }
 
-    /// Opens the next member that is text; false when there is none.
+    /// Opens the next text member. Returns `false` if there is none.
     fn next(&mut self) -> io::Result<bool> {
         loop {
             let next = self.archive.lock().unwrap_or_else(PoisonError::into_inner).next();
             if let Some((name, error)) = self.failed.take() {
                 if next.is_err() {
-                    // It was not the member, but what holds all of them.
+                    // The archive itself failed, not just the member.
                     return Err(error);
                 }
                 self.notes.member(&name, &format!("{error}, and not read further"));
@@ -71,7 +72,7 @@ impl Members {
             });
             match opened {
                 Ok((_, text)) => {
-                    // The last line of the one before it need not have an end.
+                    // The previous member may lack a final newline.
                     let end = if self.in_line { "\n" } else { "" };
                     self.present = Some((name, Box::new(Cursor::new(end).chain(text))));
                     return Ok(true);

@@ -1,17 +1,18 @@
-//! Notes about a source besides its text, such as damage.
+//! Diagnostics about the parts of a source that were skipped or damaged.
 
 use std::sync::{Arc, Mutex, PoisonError};
 
-/// Members that are named; the others are counted. A wrong archive must not fill the report.
+/// The number of skipped members reported by name. The rest are counted, so that a wrong archive
+/// cannot flood the report.
 const MEMBERS: usize = 8;
 
-/// Characters of a member's name that are shown: a path on one line.
+/// The number of characters shown of a member's name, so that it fits on one line.
 const NAME: usize = 120;
 
 /// The error for more zero bytes than the reader tolerates.
 pub(crate) const TOO_MANY_ZEROS: &str = "too many zero bytes for a text file: it may be damaged";
 
-/// What became of what is no text, shared by all that read one source.
+/// The diagnostics of one source, shared by all of its nested readers.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Notes(Arc<Mutex<Counts>>);
 
@@ -32,29 +33,29 @@ impl Notes {
         change(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Creates notes that tolerate at most `max_zeros` zero bytes.
+    /// Creates diagnostics that tolerate at most `max_zeros` zero bytes.
     pub fn with_max_zeros(max_zeros: u64) -> Self {
         let notes = Self::default();
         notes.with(|counts| counts.max_zeros = Some(max_zeros));
         notes
     }
 
-    /// Returns whether more zero bytes were left out than the reader tolerates.
+    /// Returns whether more zero bytes were skipped than the reader tolerates.
     pub fn has_too_many_zeros(&self) -> bool {
         self.with(|counts| counts.max_zeros.is_some_and(|max| counts.zeros > max))
     }
 
-    /// Zero bytes that were left out.
+    /// Counts skipped zero bytes.
     pub fn zeros(&self, more: u64) {
         self.with(|counts| counts.zeros += more);
     }
 
-    /// There is something in UTF-16 that is no character.
+    /// Records that the input contains invalid UTF-16.
     pub fn broken_utf16(&self) {
         self.with(|counts| counts.broken_utf16 = true);
     }
 
-    /// A member of an archive that is not read, or not to its end, and why.
+    /// Records an archive member that was skipped or only partly read.
     pub fn member(&self, name: &str, why: &str) {
         self.with(|counts| {
             if counts.members.len() < MEMBERS {
@@ -66,22 +67,22 @@ impl Notes {
         });
     }
 
-    /// A chunk of an event log that was passed over.
+    /// Counts a skipped event log chunk.
     pub fn damaged_chunk(&self) {
         self.with(|counts| counts.chunks += 1);
     }
 
-    /// A record of an event log that was passed over.
+    /// Counts a skipped event log record.
     pub fn damaged_record(&self) {
         self.with(|counts| counts.records += 1);
     }
 
-    /// A field of a journal that was passed over.
+    /// Counts a skipped journal field.
     pub fn long_field(&self) {
         self.with(|counts| counts.fields += 1);
     }
 
-    /// All of it, a sentence each.
+    /// Returns one message per problem.
     pub fn told(&self) -> Vec<String> {
         self.with(|counts| {
             let mut told = Vec::new();

@@ -1,4 +1,4 @@
-//! From a source to its text, through whatever it is packed in.
+//! Builds the chain of readers that turns a source into text.
 
 use crate::codec::{Bytes, Decoder};
 use crate::event_log::{EventLog, SPOOLED_BYTES};
@@ -11,46 +11,46 @@ use crate::text::{NewLines, Utf16, WithoutZeros, ends_as_on_old_macs};
 use crate::zip::Zip;
 use std::io::{self, Cursor, Read, Seek};
 
-/// Archives within one another: logs that were collected, and collected again.
+/// The maximum nesting of archives, which allows a collection of collected logs.
 const ARCHIVES: u8 = 2;
 
-/// Bytes of the longest magic that must be seen whole.
+/// The length of the longest magic number that must be read in full.
 const MAGIC: usize = 10;
 
-/// Zero bytes before the text: as many as the log had when it was cut while its writer went on.
+/// The maximum number of leading zero bytes. A log truncated while its writer continued starts with
+/// as many zeros as its previous size.
 const ZEROS: u64 = 64 << 30;
 
-/// Zero bytes read at once.
+/// The read size when skipping zero bytes.
 const ZEROS_AT_ONCE: usize = 64 << 10;
 
-/// First members of what is packed as a zip archive, and no archive to people.
+/// The first members that identify a zip-based document, each with its rejection message.
 const DOCUMENTS: &[(&str, &str)] = &[
     ("[Content_Types].xml", "an Office document is not supported: export it as CSV first"),
     ("mimetype", "an Office document is not supported: export it as CSV first"),
     ("META-INF/", "a Java program is no log"),
 ];
 
-/// Why there is no text to be had.
+/// An error from opening a source.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The source cannot be read.
     #[error(transparent)]
     Io(#[from] io::Error),
-    /// Not a kind of bytes that are read: what it is, and what to do.
+    /// The format is unsupported. The message names it and gives advice.
     #[error("{0}")]
     Unsupported(&'static str),
 }
 
-/// A source that can be read from any place.
+/// A source that supports random access.
 pub trait Seekable: Read + Seek + Send {}
 
 impl<T: Read + Seek + Send> Seekable for T {}
 
-/// Where bytes come from.
+/// The input to unpack.
 pub enum Source {
-    /// They come once, in their order.
+    /// A sequential stream.
     Stream(Box<dyn Read + Send>),
-    /// They lie there.
+    /// A seekable file.
     File(Box<dyn Seekable>),
 }
 
@@ -64,13 +64,13 @@ impl Read for Source {
 }
 
 impl Source {
-    /// What comes after bytes that were read: the error that ended them, if one did.
+    /// Replaces the source with one that fails with `pending_error`, if there is one.
     fn or(self, broken: Option<io::Error>) -> Self {
         broken.map_or(self, |error| Self::Stream(Box::new(Broken(Some(error)))))
     }
 }
 
-/// The text of a source.
+/// A reader that yields the text of a source.
 pub struct Unpacked {
     text: Bytes,
     packing: Packing,
@@ -78,19 +78,20 @@ pub struct Unpacked {
 }
 
 impl Unpacked {
-    /// Looks at the first bytes, from where the source stands: its beginning.
+    /// Detects the format from the first bytes. `source` must be at its start.
     ///
     /// # Errors
-    /// [`Error::Io`] when there are none to be had, [`Error::Unsupported`] for what is no log.
+    /// Returns [`Error::Io`] if the first read fails, and [`Error::Unsupported`] if the content is
+    /// not a supported log.
     pub fn new(source: Source) -> Result<Self, Error> {
         Self::with_notes(source, Notes::default())
     }
 
-    /// As [`Self::new`], for text that is not a log and so has no reason to contain long runs of
-    /// zero bytes. Opening or reading fails after `max_zeros` of them.
+    /// Like [`Self::new`], for text that is not a log and so should not contain long runs of zero
+    /// bytes. Opening or reading fails after `max_zeros` of them.
     ///
     /// # Errors
-    /// As [`Self::new`].
+    /// See [`Self::new`].
     pub fn with_max_zeros(source: Source, max_zeros: u64) -> Result<Self, Error> {
         Self::with_notes(source, Notes::with_max_zeros(max_zeros))
     }
@@ -98,7 +99,8 @@ impl Unpacked {
     fn with_notes(mut source: Source, notes: Notes) -> Result<Self, Error> {
         let (mut head, mut broken) = fill(&mut source, MAGIC, SNIFF_BYTES);
         if broken.is_none() && head.len() < SNIFF_BYTES && sniff(&head).is_err() {
-            // Not the line that somebody waits for: more of it may tell what it is.
+            // This is not text from a live pipe, so it is safe to block for more bytes to identify
+            // it.
             let (more, error) = fill(&mut source, SNIFF_BYTES - head.len(), SNIFF_BYTES);
             head.extend(more);
             broken = error;
@@ -112,19 +114,19 @@ impl Unpacked {
         Ok(Self { text, packing, notes })
     }
 
-    /// How the source itself is packed.
+    /// Returns the outermost format of the source.
     pub const fn packing(&self) -> Packing {
         self.packing
     }
 
-    /// What was left out or passed over so far, and why, a sentence each.
+    /// Returns one message for each problem so far, such as skipped content.
     pub fn problems(&self) -> Vec<String> {
         self.notes.told()
     }
 }
 
-/// Errors hold a [`Damage`](crate::Damage) where the source is damaged. After one, and after the
-/// end, there is nothing.
+/// If the source is corrupt, the error carries a [`CorruptInput`](crate::CorruptInput). After an
+/// error or the end of input, reads return 0.
 impl Read for Unpacked {
     fn read(&mut self, buf: &mut [u8]) -> io::Result<usize> {
         let read = self.text.read(buf);
@@ -139,20 +141,20 @@ impl Read for Unpacked {
     }
 }
 
-/// What lies around some bytes.
+/// The containers that enclose a stream.
 #[derive(Clone, Copy)]
 pub(crate) struct Within {
     compressed: bool,
     archives: u8,
 }
 
-/// The text of what is packed in something else.
+/// Opens a stream that is nested in a container.
 pub(crate) fn open(mut source: Source, within: Within, notes: &Notes) -> Result<Opened, Error> {
     let (head, broken) = fill(&mut source, SNIFF_BYTES, SNIFF_BYTES);
     unpack(head, source.or(broken), within, notes)
 }
 
-/// How bytes are packed, and their text.
+/// The format of a stream and a reader for its text.
 pub(crate) type Opened = (Packing, Bytes);
 
 fn unpack(head: Vec<u8>, source: Source, within: Within, notes: &Notes) -> Result<Opened, Error> {
@@ -194,7 +196,7 @@ fn unpack(head: Vec<u8>, source: Source, within: Within, notes: &Notes) -> Resul
     Ok((packing, text))
 }
 
-/// Text, of which all that was looked at may be zeros.
+/// Opens plain or UTF-16 text. `head` may consist entirely of zeros.
 fn text(mut head: Vec<u8>, mut source: Source, notes: &Notes) -> Result<Bytes, Error> {
     let mut zeros = 0;
     while !head.is_empty() && head.iter().all(|b| *b == 0) {
@@ -209,7 +211,7 @@ fn text(mut head: Vec<u8>, mut source: Source, notes: &Notes) -> Result<Bytes, E
         let (more, broken) = fill(&mut source, 1, ZEROS_AT_ONCE);
         (head, source) = (more, source.or(broken));
     }
-    // UTF-16 may begin with a zero byte of its own.
+    // Keep the alignment, because a UTF-16 code unit may start with a zero byte.
     let first = head.iter().position(|b| *b != 0).unwrap_or_default() & !1;
     let seen = &head[first..head.len().min(first + SNIFF_BYTES)];
     let found = encoding(seen).map_err(Error::Unsupported)?;
@@ -225,14 +227,14 @@ fn text(mut head: Vec<u8>, mut source: Source, notes: &Notes) -> Result<Bytes, E
     Ok(if old_ends { Box::new(NewLines(text)) } else { text })
 }
 
-/// Event logs do not begin with their oldest records, so that all of one has to be at hand.
+/// Opens an event log. Its oldest record may be anywhere, so a stream is buffered completely.
 fn event_log(mut head: Vec<u8>, source: Source, notes: &Notes) -> Result<Bytes, Error> {
     let mut rest = match source {
         Source::File(file) => return Ok(Box::new(EventLog::new(file, None, notes.clone())?)),
         Source::Stream(stream) => stream,
     };
     let most = SPOOLED_BYTES + 1 - head.len() as u64;
-    // What came before an error is kept.
+    // Bytes read before an error are still used.
     let broken = (&mut rest).take(most).read_to_end(&mut head).err();
     if head.len() as u64 > SPOOLED_BYTES {
         return Err(Error::Unsupported(
@@ -242,7 +244,7 @@ fn event_log(mut head: Vec<u8>, source: Source, notes: &Notes) -> Result<Bytes, 
     Ok(Box::new(EventLog::new(Box::new(Cursor::new(head)), broken, notes.clone())?))
 }
 
-/// An error where bytes were to come, once.
+/// A reader that returns an error once and then EOF.
 struct Broken(Option<io::Error>);
 
 impl Read for Broken {
@@ -251,8 +253,10 @@ impl Read for Broken {
     }
 }
 
-/// The next bytes: `least` if there are so many, and the error that ended them. Of a pipe that is
-/// slow no more is waited for, so that a line is not held back until the next one.
+/// Reads between `min` and `max` bytes, or fewer at EOF or on an error, which is also returned.
+///
+/// It does not wait for more than `min`, so that a line from a slow pipe is not delayed until the
+/// next one.
 fn fill(reader: &mut impl Read, least: usize, most: usize) -> (Vec<u8>, Option<io::Error>) {
     let mut head = vec![0; most];
     let (mut n, mut broken) = (0, None);

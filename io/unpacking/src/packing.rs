@@ -1,36 +1,31 @@
-//! What first bytes say: how a source is packed, whether it is text, or why it is not read.
+//! Detects the container format and text encoding of a source from its first bytes.
 
-/// Bytes looked at: enough for tar's magic at 257.
+/// The number of bytes inspected, which covers tar's magic number at offset 257.
 pub const SNIFF_BYTES: usize = 512;
 
-/// How bytes are packed.
+/// The container format or encoding of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Packing {
-    /// As they are.
+    /// Plain text.
     #[default]
     Plain,
     /// Text in UTF-16.
     Utf16,
-    /// Gzip, of one or more members, as all that compress.
+    /// Gzip. Like the other compression formats, it may have several members.
     Gzip,
-    /// Zstandard.
     Zstd,
-    /// Bzip2.
     Bzip2,
-    /// XZ.
     Xz,
-    /// A zip archive.
     Zip,
-    /// A tar archive.
     Tar,
     /// A Windows event log.
     EventLog,
-    /// What `journalctl -o export` writes.
+    /// The output of `journalctl -o export`.
     Journal,
 }
 
 impl Packing {
-    /// Its name, as in "gzip data".
+    /// Returns the name used in messages, as in "gzip data".
     pub const fn name(self) -> &'static str {
         match self {
             Self::Plain => "plain",
@@ -52,12 +47,12 @@ const PACKED: &[(&[u8], Packing)] = &[
     (b"\x28\xb5\x2f\xfd", Packing::Zstd),
     (b"\xfd7zXZ\0", Packing::Xz),
     (b"PK\x03\x04", Packing::Zip),
-    (b"PK\x05\x06", Packing::Zip), // without members
+    (b"PK\x05\x06", Packing::Zip), // An empty archive.
     (b"ElfFile\0", Packing::EventLog),
     (b"__CURSOR=", Packing::Journal),
 ];
 
-/// What is not read, and what to do about it.
+/// The magic numbers of unsupported formats, each with advice.
 const UNSUPPORTED: &[(&[u8], &str)] = &[
     (b"\xfd7zXZ\0\0\x0a", "xz with SHA-256 sums is not supported: decompress it first (xz -d)"),
     (b"\x04\x22\x4d\x18", "lz4 is not supported: decompress it first (lz4 -d)"),
@@ -78,10 +73,10 @@ const CAPTURE: &str = "a packet capture is not supported: run zeek -r or suricat
 
 const BINARY: &str = "a binary file is not supported";
 
-/// The packing of what begins with `head`, or why it is not read. Nothing at all is plain.
+/// Detects the format of a source that starts with `head`. Empty input is plain.
 ///
 /// # Errors
-/// What it is, and what to do.
+/// Returns a message that names the unsupported format and gives advice.
 pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if let Some((_, why)) = UNSUPPORTED.iter().find(|(magic, _)| head.starts_with(magic)) {
         return Err(why);
@@ -92,7 +87,7 @@ pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     if head.starts_with(b"BZh") && head.get(4..10) == Some(b"1AY&SY") {
         return Ok(Packing::Bzip2);
     }
-    // What writes zstd on several cores puts a frame without content first.
+    // Parallel zstd compressors start with a skippable frame.
     if head.first().is_some_and(|b| b >> 4 == 5) && head.get(1..4) == Some(b"\x2a\x4d\x18") {
         return Ok(Packing::Zstd);
     }
@@ -105,19 +100,17 @@ pub fn sniff(head: &[u8]) -> Result<Packing, &'static str> {
     })
 }
 
-/// How text is written down.
+/// A text encoding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Encoding {
-    /// A byte or more a character; told to be UTF-8 further on.
+    /// A byte-oriented encoding. UTF-8 is validated later.
     Bytes,
-    /// UTF-16, the lower byte first.
     Utf16Le,
-    /// UTF-16, the higher byte first.
     Utf16Be,
 }
 
 impl Encoding {
-    /// The number that two bytes are.
+    /// Decodes two bytes as a UTF-16 code unit.
     pub(crate) const fn unit(self, pair: [u8; 2]) -> u16 {
         match self {
             Self::Utf16Be => u16::from_be_bytes(pair),
@@ -126,11 +119,10 @@ impl Encoding {
     }
 }
 
-/// How unpacked bytes are written down, if they can be a log.
+/// Detects the encoding of unpacked bytes, or rejects them as binary.
 ///
-/// Zero bytes are no text. They are where a log was cut while its writer went on at its old place,
-/// where power was lost, or between the letters of UTF-16; any other file with them is a program,
-/// an image or a database.
+/// Zero bytes occur in logs only after a truncation while the writer continued, after a power loss,
+/// or in UTF-16. Any other file that contains them is a program, an image or a database.
 pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     if head.starts_with(b"\xff\xfe") {
         return Ok(Encoding::Utf16Le);
@@ -147,11 +139,11 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     }
     let text: Vec<u8> = head.iter().copied().filter(|b| *b != 0).collect();
     let first = head.iter().position(|b| *b != 0).unwrap_or(head.len());
-    // Tables of short names between zeros, as `lastlog`, have no lines.
+    // Zero-padded tables of short names, such as `lastlog`, have no newlines.
     let lines = !head[first..].contains(&0) || text.contains(&b'\n');
     let whole = match std::str::from_utf8(&text) {
         Ok(_) => true,
-        // The last character may go on behind the head.
+        // The last character may continue beyond `head`.
         Err(e) => e.error_len().is_none() || !head[first..].contains(&0),
     };
     if lines && whole && !text.iter().copied().any(is_control) {
@@ -161,7 +153,8 @@ pub(crate) fn encoding(head: &[u8]) -> Result<Encoding, &'static str> {
     }
 }
 
-/// Whether these are letters of UTF-16: mostly ASCII, and none that no text has.
+/// Returns whether `head` is plausible UTF-16: mostly ASCII, without NUL or unexpected control
+/// characters.
 fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
     let units: Vec<u16> = head.as_chunks::<2>().0.iter().map(|pair| encoding.unit(*pair)).collect();
     let ascii = units.iter().filter(|unit| **unit < 0x80).count();
@@ -169,7 +162,8 @@ fn is_utf16(head: &[u8], encoding: Encoding) -> bool {
     !units.is_empty() && ascii * 2 > units.len() && units.iter().all(letters)
 }
 
-/// Whether it is a control character that logs do not have; they have tabs, and colours.
+/// Returns whether `byte` is a control character that logs do not contain. Whitespace and terminal
+/// escapes are allowed.
 const fn is_control(byte: u8) -> bool {
     byte < 0x20 && !matches!(byte, b'\t' | b'\n' | b'\r' | 0x0b | 0x0c | 0x08 | 0x1b)
 }

@@ -1,4 +1,5 @@
-//! Tar archives: a header of 512 bytes before each file, which is filled up to as many.
+//! A streaming tar reader. Each file has a 512-byte header and is padded to a multiple of 512
+//! bytes.
 
 use crate::codec::{Bytes, Damage};
 use crate::members::{Archive, Member};
@@ -7,10 +8,10 @@ use std::io::{self, Read};
 
 const BLOCK: usize = 512;
 
-/// A tar archive, read as it comes.
+/// A tar archive, read sequentially.
 pub(crate) struct Tar {
     packed: Bytes,
-    /// Bytes of the present file that were not read, and those that fill it up.
+    /// The unread bytes of the current file, which `padding` follows.
     left: u64,
     filling: u64,
 }
@@ -26,7 +27,7 @@ impl Tar {
     }
 }
 
-/// The size of a file: digits to the base of eight, or a number if they do not suffice.
+/// Parses a numeric field: octal digits, or base-256 for large values.
 fn size(field: &[u8]) -> Option<u64> {
     if let Some((0x80, number)) = field.split_first() {
         let (high, low) = number.split_last_chunk()?;
@@ -36,7 +37,7 @@ fn size(field: &[u8]) -> Option<u64> {
     if digits.is_empty() { Some(0) } else { u64::from_str_radix(digits, 8).ok() }
 }
 
-/// Whether the sum of the header's bytes is what it says; the sum itself counts as spaces.
+/// Verifies the header checksum, for which the checksum field counts as spaces.
 fn is_whole(header: &[u8; BLOCK]) -> bool {
     let sum: u64 = header.iter().map(|b| u64::from(*b)).sum();
     let field = &header[148..156];
@@ -63,7 +64,8 @@ impl Archive for Tar {
             let size = size(&header[124..136]).filter(|_| is_whole(&header));
             let Some(size) = size else { return Err(Damage::damaged(Packing::Tar)) };
             (self.left, self.filling) = (size, size.wrapping_neg() % BLOCK as u64);
-            // Folders and links have no text; long names and the like are members of their own.
+            // Yield only regular files. Directories, links and extension headers such as long names
+            // are skipped.
             if matches!(header[156], b'0' | b'7' | 0) {
                 let name = header[..100].split(|b| *b == 0).next().unwrap_or_default();
                 let name = String::from_utf8_lossy(name).into_owned();

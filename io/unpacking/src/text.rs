@@ -1,17 +1,17 @@
-//! Text as it lies there to text as it is read: UTF-16 becomes UTF-8, and zero bytes go.
+//! Text normalization: converts UTF-16 to UTF-8, removes zero bytes and fixes CR line endings.
 
 use crate::notes::{Notes, TOO_MANY_ZEROS};
 use crate::packing::Encoding;
 use std::io::{self, Read};
 
-/// Bytes of UTF-16 that are turned into UTF-8 at once.
+/// The number of UTF-16 bytes converted at a time.
 const UTF16_BYTES: usize = 64 << 10;
 
-/// Zero bytes in a row that are a gap between two records, not a byte of one.
+/// The length of a run of zero bytes that counts as a gap between records.
 const GAP: usize = 4;
 
-/// Text without its zero bytes, which are counted. A gap in the middle of a line ends it: what
-/// follows is another record.
+/// A reader that removes and counts zero bytes. A gap in the middle of a line ends that line,
+/// because another record follows it.
 pub(crate) struct WithoutZeros<R> {
     inner: R,
     notes: Notes,
@@ -24,7 +24,7 @@ impl<R> WithoutZeros<R> {
         Self { inner, notes, in_line: false, zeros: 0 }
     }
 
-    /// Moves what is text to the beginning, and says how much it is.
+    /// Compacts `bytes` in place and returns the new length.
     fn keep(&mut self, bytes: &mut [u8]) -> usize {
         let (mut kept, mut left_out) = (0, 0);
         for at in 0..bytes.len() {
@@ -69,14 +69,14 @@ impl<R: Read> Read for WithoutZeros<R> {
     }
 }
 
-/// Whether lines end with a carriage return alone, as spreadsheets on Macs still save them. The
-/// last one that is seen may have its line feed behind it.
+/// Returns whether lines end with a lone carriage return, as Mac spreadsheets still write them. A
+/// carriage return at the end of `head` is ignored, because its line feed may follow.
 pub(crate) fn ends_as_on_old_macs(head: &[u8]) -> bool {
     let returned = head.iter().position(|b| *b == b'\r');
     !head.contains(&b'\n') && returned.is_some_and(|at| head.len() - at > 4)
 }
 
-/// Text whose carriage returns end lines, with line feeds in their place.
+/// A reader that replaces carriage returns with line feeds.
 pub(crate) struct NewLines<R>(pub R);
 
 impl<R: Read> Read for NewLines<R> {
@@ -87,12 +87,12 @@ impl<R: Read> Read for NewLines<R> {
     }
 }
 
-/// UTF-16 as UTF-8, without its mark.
+/// A reader that converts UTF-16 to UTF-8 and strips the BOM.
 pub(crate) struct Utf16<R> {
     inner: R,
     encoding: Encoding,
     notes: Notes,
-    /// What is read and not decoded yet: half a character at most between two reads.
+    /// Bytes not yet decoded. Between reads, this is at most a partial character.
     packed: Vec<u8>,
     text: String,
     given: usize,
@@ -105,7 +105,7 @@ impl<R: Read> Utf16<R> {
         Self { inner, encoding, notes, packed, text, given: 0, begun: false }
     }
 
-    /// Decodes the next bytes; nothing is left when there is no text after it.
+    /// Decodes more input. Leaves `text` empty at the end of the input.
     fn refill(&mut self) -> io::Result<()> {
         self.text.clear();
         self.given = 0;

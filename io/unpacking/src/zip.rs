@@ -1,5 +1,5 @@
-//! Zip archives, read as they come: by the header before each file, not by the directory at the
-//! end. So a pipe can be read, and what is there of an archive that is cut off.
+//! A streaming zip reader. It uses the local file headers instead of the central directory, so it
+//! can read pipes and truncated archives.
 
 use crate::codec::{Bytes, Damage};
 use crate::members::{Archive, Member};
@@ -7,46 +7,48 @@ use crate::packing::Packing;
 use flate2::{Crc, Decompress, FlushDecompress, Status};
 use std::io::{self, BufRead, BufReader, Read};
 
-/// Packed bytes buffered.
+/// The size of the input buffer.
 const PACKED_BYTES: usize = 64 << 10;
 
-/// What begins a file.
+/// The signature of a local file header.
 const FILE: u32 = 0x0403_4b50;
 
-/// What may follow the last file: the directory, its end, or what is signed or added.
+/// The signatures that may follow the last file: the central directory, its end records, a digital
+/// signature, or extra data.
 const AFTER: [u32; 5] = [0x0201_4b50, 0x0605_4b50, 0x0606_4b50, 0x0505_4b50, 0x0806_4b50];
 
-/// Words that may stand behind a file: a mark, the checksum, and two sizes of two words each.
+/// The maximum size of a data descriptor in 32-bit words: a signature, the CRC and two 64-bit
+/// sizes.
 const WORDS_BEHIND: usize = 6;
 
-/// Flags of a file.
+/// General purpose flags of a file.
 const ENCRYPTED: u16 = 1;
 const TOLD_BEHIND: u16 = 1 << 3;
 
-/// The extra field with sizes that need more than 32 bits.
+/// The ID of the Zip64 extra field.
 const LARGE_SIZES: u16 = 1;
 
 const NO_SIZES: &str = "without the sizes of their members: unpack them first (unzip)";
 
-/// How the present file is packed.
+/// The compression state of the current file.
 enum Method {
     Stored,
     Deflated(Decompress),
-    /// It was read to its end.
+    /// The file has been read completely.
     Over,
 }
 
-/// A zip archive.
+/// A zip archive, read sequentially.
 pub(crate) struct Zip {
     packed: BufReader<Bytes>,
     method: Method,
-    /// Packed bytes of the present file that were not read; `None` where only its end tells.
+    /// The unread compressed bytes of the current file, or `None` if its size is unknown.
     left: Option<u64>,
-    /// The checksum of the present file; `None` where it stands behind it.
+    /// The CRC from the file header, or `None` if it is in a data descriptor.
     told: Option<u32>,
-    /// The checksum of what was read; `None` where something else unpacks it.
+    /// The CRC of the bytes read, or `None` if another decoder decompresses the file.
     crc: Option<Crc>,
-    /// What begins the next member, once the present one is passed.
+    /// The next signature, once the current file has been finished.
     next: Option<u32>,
 }
 
@@ -73,7 +75,7 @@ impl Zip {
         if field.len() < length.into() { Err(Damage::cut(Packing::Zip)) } else { Ok(field) }
     }
 
-    /// Goes past the present file to what begins the next member.
+    /// Skips the rest of the current file, verifies its CRC, and reads the next signature.
     fn pass(&mut self) -> io::Result<()> {
         let left = self.left.unwrap_or_default();
         if io::copy(&mut (&mut self.packed).take(left), &mut io::sink())? < left {
@@ -91,7 +93,7 @@ impl Zip {
             }
         }
         let Some(crc) = self.crc.take().map(|crc| crc.sum()) else { return Ok(()) };
-        // Before the checksum there may be a mark.
+        // An optional signature may precede the CRC.
         let whole = match self.told {
             Some(told) => told == crc,
             None => behind.iter().take(2).any(|told| *told == crc),
@@ -99,7 +101,7 @@ impl Zip {
         if whole { Ok(()) } else { Err(Damage::damaged(Packing::Zip)) }
     }
 
-    /// Reads the header of a file, and prepares for what is in it.
+    /// Reads a local file header and prepares to read its content.
     fn file(&mut self) -> io::Result<Member> {
         let header: [u8; 26] = self.bytes()?;
         let short = |at: usize| u16::from_le_bytes([header[at], header[at + 1]]);
@@ -143,7 +145,8 @@ impl Zip {
     }
 }
 
-/// The packed size from the field for large sizes, behind the other one if that is large, too.
+/// Returns the compressed size from the Zip64 field. It is the `second` value if the uncompressed
+/// size is present too.
 fn large_size(mut extra: &[u8], second: bool) -> Option<u64> {
     while let Some(([a, b, c, d], rest)) = extra.split_first_chunk() {
         let (field, rest) = rest.split_at_checked(u16::from_le_bytes([*c, *d]).into())?;
@@ -156,7 +159,7 @@ fn large_size(mut extra: &[u8], second: bool) -> Option<u64> {
     None
 }
 
-/// Inflates a little: what was made, and whether that was the end.
+/// Inflates some data. Returns the number of bytes produced and whether the stream ended.
 fn inflate(
     inflater: &mut Decompress,
     source: &mut BufReader<Bytes>,
@@ -167,7 +170,7 @@ fn inflate(
         let packed = source.fill_buf()?;
         let most = left.and_then(|left| usize::try_from(left).ok()).unwrap_or(usize::MAX);
         let packed = &packed[..packed.len().min(most)];
-        // Without more to take there may be text that found no room before.
+        // Even without more input, the inflater may have buffered output.
         let spent = packed.is_empty();
         let (taken, made) = (inflater.total_in(), inflater.total_out());
         let status = inflater
@@ -191,7 +194,7 @@ impl Archive for Zip {
     fn next(&mut self) -> io::Result<Option<Member>> {
         loop {
             if self.left.is_none() {
-                // Only unpacking it finds its end.
+                // The end of the file can only be found by inflating it.
                 let mut passed = [0; 8 << 10];
                 while self.read(&mut passed)? > 0 {}
             }
@@ -204,7 +207,7 @@ impl Archive for Zip {
                 return Ok(None);
             }
             let member = self.file()?;
-            // Folders have no text, nor has what a Mac keeps beside each file.
+            // Skip directories and macOS resource forks.
             if !member.name.ends_with('/') && !member.name.starts_with("__MACOSX/") {
                 return Ok(Some(member));
             }

@@ -1,4 +1,4 @@
-//! A real clock, and an actor that can be made to end in every way there is.
+//! Test helpers: a real clock, and an actor that can be made to exit in every possible way.
 
 use actors::mailbox::{Envelope, Inbox};
 use actors::observe::Directory;
@@ -36,7 +36,7 @@ pub fn context() -> Context {
     Context { clock: clock(), directory: Directory::new(), seed: 7 }
 }
 
-/// A policy with pauses of a few milliseconds, so that tests are quick.
+/// Returns a policy with a backoff of a few milliseconds, so that tests run quickly.
 pub fn policy(strategy: Strategy, restarts: u32) -> Policy {
     Policy {
         strategy,
@@ -56,7 +56,7 @@ pub enum Order {
     Ping(oneshot::Sender<u64>),
     Count,
     Sleep(Duration),
-    /// Holds its thread: a kill has no effect until it is over.
+    /// Blocks the thread, so that a kill has no effect until it returns.
     Block(Duration),
     Panic,
     Fail,
@@ -64,18 +64,18 @@ pub enum Order {
     Hang,
 }
 
-/// What outlives the incarnations of a [`Puppet`].
+/// Counters shared by all incarnations of a [`Puppet`].
 #[derive(Debug, Default)]
 pub struct Fate {
     /// Incarnations started.
     pub starts: AtomicU64,
-    /// Incarnations alive at this moment, and the most there ever were.
+    /// The number of live incarnations. `max_alive` is its peak.
     pub alive: AtomicI64,
     pub most_alive: AtomicI64,
-    /// Starts that are still to fail.
+    /// The number of upcoming starts that must fail.
     pub failing_starts: AtomicI64,
     pub counted: AtomicU64,
-    /// Place of its last end among all ends.
+    /// The position of this actor's last exit among the exits of all puppets.
     pub ended: AtomicU64,
 }
 
@@ -132,7 +132,7 @@ impl Actor for Puppet {
     }
 }
 
-/// A puppet's strings.
+/// A handle for controlling and inspecting a [`Puppet`].
 #[derive(Clone, Debug)]
 pub struct Strings {
     pub inbox: Inbox<Order>,
@@ -154,7 +154,7 @@ impl Strings {
     }
 }
 
-/// Waits until the live tree is the declared one; panics with the differences after 10 s.
+/// Waits until the live tree matches `declared`. Panics with the differences after 10 s.
 pub async fn settled(directory: &Directory, declared: &Spec) {
     let began = Instant::now();
     loop {

@@ -1,4 +1,4 @@
-//! The file of a followed log that is read now.
+//! The currently open file of a followed log.
 
 use crate::read::{ByteSource, CHUNK_BYTES};
 use crate::segment::{Segment, bytes_at};
@@ -7,24 +7,23 @@ use std::io;
 use std::os::unix::fs::FileExt;
 use std::sync::{Arc, PoisonError};
 
-/// How it is read.
 pub(super) enum Reader {
     Plain,
     Packed(ByteSource),
 }
 
-/// The file that is read now.
+/// The read state of the open file.
 pub(super) struct Current {
     pub segment: Arc<Segment>,
     pub reader: Reader,
     pub offset: u64,
-    /// The last bytes given out, up to [`TAIL_BYTES`].
+    /// The last bytes returned, up to [`TAIL_BYTES`].
     pub tail: Vec<u8>,
     pub quiet: u32,
 }
 
 impl Current {
-    /// Reads on; `None` when the file is not what it was, and then nothing was appended.
+    /// Reads the next chunk. Returns `None`, appending nothing, if the earlier content has changed.
     pub fn read_plain(&mut self, out: &mut Vec<u8>) -> io::Result<Option<usize>> {
         let Some(file) = &self.segment.file else { return Ok(Some(0)) };
         let before = out.len();
@@ -37,7 +36,7 @@ impl Current {
         };
         out.truncate(before + *read.as_ref().unwrap_or(&0));
         let n = read?;
-        // Looked at after reading, so that what was read follows what was given out before.
+        // Check after reading, so that the new bytes are known to follow the earlier ones.
         let place = self.offset - self.tail.len() as u64;
         if !bytes_at(file, 0, &self.segment.head())? || !bytes_at(file, place, &self.tail)? {
             out.truncate(before);
@@ -46,7 +45,7 @@ impl Current {
         Ok(Some(n))
     }
 
-    /// Remembers what was given out.
+    /// Advances past `bytes`.
     pub fn given(&mut self, bytes: &[u8]) {
         let mut head = self.segment.head.lock().unwrap_or_else(PoisonError::into_inner);
         if self.offset == head.len() as u64 {

@@ -1,4 +1,4 @@
-//! `blobs`: BLAKE3 of the bytes → the bytes. Model bundles, and what else is named by its hash.
+//! `blobs`: BLAKE3 hash → bytes. Holds model bundles and other content-addressed data.
 
 use crate::error::check;
 use crate::limits::BLOB_BYTES;
@@ -6,7 +6,7 @@ use crate::{Error, Result, record};
 use redb::{ReadTransaction, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<[u8; 32], &[u8]> = TableDefinition::new("blobs");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
@@ -17,12 +17,12 @@ pub(crate) fn write(txn: &WriteTransaction, bytes: &[u8]) -> Result<[u8; 32]> {
     Ok(hash)
 }
 
-/// Removes a blob, which no bundle may name; false if it was not there.
+/// Removes a blob, which no bundle may reference. Returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, hash: [u8; 32]) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(hash)?.is_some())
 }
 
-/// The bytes, whose hash is checked again.
+/// Returns a blob after verifying its hash.
 pub(crate) fn get(txn: &ReadTransaction, hash: [u8; 32]) -> Result<Option<Vec<u8>>> {
     let Some(stored) = txn.open_table(TABLE)?.get(hash)? else { return Ok(None) };
     let bytes = record::open_bytes("blobs", VERSION, &hash, stored.value())?;

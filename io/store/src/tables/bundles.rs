@@ -1,4 +1,4 @@
-//! `bundles`: version → which blob it is, what it says of itself, when it was made.
+//! `bundles`: version → blob hash, metadata and creation time.
 
 use super::blobs;
 use crate::error::check;
@@ -9,19 +9,18 @@ use serde::{Deserialize, Serialize};
 use threat::Timestamp;
 
 pub(crate) const TABLE: TableDefinition<u64, &[u8]> = TableDefinition::new("bundles");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
-/// A model bundle that this store holds.
+/// The catalog entry of a stored model bundle.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Bundle {
-    /// Grows with every bundle.
+    /// Increases with every bundle.
     pub version: u64,
-    /// BLAKE3 of its bytes.
+    /// The BLAKE3 hash of the bundle's bytes.
     pub hash: [u8; 32],
-    /// What its maker says of it (kinds, metrics, training window, seed): JSON text.
+    /// JSON metadata from the trainer: kinds, metrics, training window and seed.
     pub metadata: String,
-    /// When it was made.
     pub created: Timestamp,
 }
 
@@ -32,7 +31,7 @@ pub(crate) fn write(txn: &WriteTransaction, bundle: &Bundle) -> Result<()> {
     Ok(())
 }
 
-/// Removes a bundle, and its blob if no other bundle is the same.
+/// Removes a bundle, and its blob unless another bundle shares it.
 pub(crate) fn remove(txn: &WriteTransaction, version: u64) -> Result<bool> {
     let mut table = txn.open_table(TABLE)?;
     let Some(bundle) = table.remove(version)?.map(|s| decode(version, s.value())).transpose()?

@@ -1,4 +1,4 @@
-//! `checkpoints`: name → bytes of whoever wrote them (a source's position, a shard's state).
+//! `checkpoints`: name → opaque bytes, such as a source's position or a shard's state.
 
 use crate::error::check;
 use crate::limits::{CHECKPOINT_BYTES, KEY_BYTES};
@@ -6,7 +6,7 @@ use crate::{Result, record};
 use redb::{ReadTransaction, TableDefinition, WriteTransaction};
 
 pub(crate) const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("checkpoints");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
 pub(crate) fn write(

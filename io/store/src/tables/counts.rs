@@ -1,7 +1,7 @@
-//! `counts`: (threat, segment of a source) → how many of its verdicts, up to which offset.
+//! `counts`: (finding, source segment) → number of verdicts up to an offset.
 //!
-//! The higher offset wins and the count belongs to it, so that reading a segment again counts
-//! nothing twice. A threat's count is the sum over its segments.
+//! The entry with the higher offset wins, so reading a segment again counts nothing twice. A
+//! finding's count is the sum over its segments.
 
 use crate::error::check;
 use crate::limits::KEY_BYTES;
@@ -11,19 +11,18 @@ use serde::{Deserialize, Serialize};
 use threat::ThreatId;
 
 pub(crate) const TABLE: TableDefinition<(u128, &str), &[u8]> = TableDefinition::new("counts");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
-/// Verdicts of one segment of a source that were folded into one threat.
+/// The number of verdicts from one source segment that were folded into one finding.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Count {
-    /// The threat.
     pub threat: ThreatId,
-    /// The segment: a file, or one of the files that a rotated log was made of.
+    /// A file, or one of the files of a rotated log.
     pub segment: String,
-    /// Everything of the segment up to this byte is in `count`.
+    /// The byte offset up to which `count` covers the segment.
     pub offset: u64,
-    /// Verdicts from the segment's start up to `offset`; a total, not a difference.
+    /// The cumulative number of verdicts from the segment's start to `offset`.
     pub count: u64,
 }
 
@@ -33,7 +32,7 @@ fn key_bytes(threat: ThreatId, segment: &str) -> Vec<u8> {
     key
 }
 
-/// Writes those that reach further than what is there; how many did not.
+/// Writes the counts whose offset exceeds the stored one, and returns the number skipped.
 pub(crate) fn write(txn: &WriteTransaction, counts: &[Count]) -> Result<u64> {
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
@@ -55,7 +54,7 @@ pub(crate) fn write(txn: &WriteTransaction, counts: &[Count]) -> Result<u64> {
     Ok(stale)
 }
 
-/// Forgets a threat's counts.
+/// Deletes the counts of the given findings.
 pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     for id in threats {
@@ -74,7 +73,7 @@ pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()>
     Ok(())
 }
 
-/// All counts of a threat, by segment.
+/// Returns a finding's counts, ordered by segment.
 pub(crate) fn of(txn: &ReadTransaction, threat: ThreatId) -> Result<Vec<Count>> {
     let mut counts = Vec::new();
     for entry in txn.open_table(TABLE)?.range((threat.0, "")..)? {

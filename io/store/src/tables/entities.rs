@@ -1,5 +1,5 @@
-//! `entities`: (workload, kind, key) → one entry of what detection remembers of entities, with the
-//! checkpoint that it is of. The newest of each entry is kept, in whatever order they come.
+//! `entities`: (workload, kind, key) → one entry of detection's entity state, with its checkpoint
+//! stamp. The newest version of each entry wins, regardless of arrival order.
 
 use crate::error::check;
 use crate::limits::ENTITY_BYTES;
@@ -10,30 +10,29 @@ use serde::{Deserialize, Serialize};
 type Key = (u32, u8, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("entities");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
-/// One entry of a workload's state.
+/// One entry of a workload's entity state.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct EntityState {
-    /// The workload.
     pub workload: u32,
-    /// Which of detection's tables it belongs to.
+    /// The detection table that the entry belongs to.
     pub kind: u8,
-    /// Its key there.
+    /// The key within that table.
     pub key: u64,
-    /// Under which epoch its workload was owned when it was taken.
+    /// The workload's ownership epoch when the entry was captured.
     pub epoch: u64,
-    /// The number of the checkpoint within the epoch.
+    /// The checkpoint's sequence number within the epoch.
     pub sequence: u64,
-    /// Whose state it is.
+    /// The owner of the state.
     pub owner: u64,
-    /// The state, as detection writes it.
+    /// The state, encoded by the `detection` crate.
     pub bytes: Vec<u8>,
 }
 
 impl EntityState {
-    /// Which checkpoint it is of; a greater one is newer.
+    /// Returns the entry's checkpoint stamp. A greater stamp is newer.
     pub const fn stamp(&self) -> (u64, u64) {
         (self.epoch, self.sequence)
     }
@@ -95,7 +94,7 @@ fn opened(key: Key, stored: &[u8]) -> Result<EntityState> {
     Ok(EntityState { workload, kind, key, epoch, sequence, owner, bytes: rest.to_vec() })
 }
 
-/// Hands out the state of a workload, by kind and key.
+/// Calls `f` for each entry of a workload, ordered by kind and key.
 pub(crate) fn each(
     txn: &ReadTransaction,
     workload: u32,
@@ -109,8 +108,8 @@ pub(crate) fn each(
     Ok(())
 }
 
-/// Some of the state of a workload, after an entry by kind and key, of about so many bytes; and
-/// whether nothing comes after it.
+/// Returns a page of about `bytes` bytes of a workload's entries following `after`, and whether it
+/// is the last page.
 pub(crate) fn some(
     txn: &ReadTransaction,
     workload: u32,
@@ -122,7 +121,7 @@ pub(crate) fn some(
         after.map_or(Included((workload, 0, 0)), |(kind, key)| Excluded((workload, kind, key)));
     let to = Included((workload, u8::MAX, u64::MAX));
     let (mut states, mut taken) = (Vec::new(), 0);
-    // redb refuses a range in which nothing can be.
+    // redb rejects an empty range.
     if from == Excluded((workload, u8::MAX, u64::MAX)) {
         return Ok((states, true));
     }

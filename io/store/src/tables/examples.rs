@@ -1,4 +1,4 @@
-//! `examples`: (threat, number) → a verdict kept as an example, with its reasons and its replay.
+//! `examples`: (finding, index) → an example verdict with its explanation and model input.
 
 use crate::error::check;
 use crate::{Result, record};
@@ -8,7 +8,7 @@ use threat::limits::THREAT_EXAMPLES;
 use threat::{Example, ThreatId};
 
 pub(crate) const TABLE: TableDefinition<(u128, u32), &[u8]> = TableDefinition::new("examples");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
 fn key_bytes(id: ThreatId, n: u32) -> [u8; 20] {
@@ -18,8 +18,10 @@ fn key_bytes(id: ThreatId, n: u32) -> [u8; 20] {
     key
 }
 
-/// Writes examples under their numbers. Numbering starts over when a finding is resumed, so an
-/// example that is replaced moves to the end if it was the best evidence of a rule.
+/// Writes examples at their indices.
+///
+/// Indices restart when a finding is resumed, so a replaced example moves to the end if it was the
+/// best evidence for a rule.
 pub(crate) fn write(txn: &WriteTransaction, examples: &[(ThreatId, u32, Example)]) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let mut replaced = Vec::new();

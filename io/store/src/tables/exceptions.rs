@@ -1,5 +1,5 @@
-//! `exceptions`: id → what is not to be reported; `hidden`: id → what that has hidden. Nodes of a
-//! cluster have only the second: they agree on the first.
+//! `exceptions`: ID → exception, and `hidden`: ID → suppression counts. Cluster nodes use only the
+//! second table, because their exceptions are in the control log.
 
 use crate::error::check;
 use crate::limits::EXCEPTIONS;
@@ -11,12 +11,12 @@ use threat::exception::{Exception, ExceptionId, Hidden};
 
 pub(crate) const TABLE: TableDefinition<u64, &[u8]> = TableDefinition::new("exceptions");
 pub(crate) const HIDDEN: TableDefinition<u64, &[u8]> = TableDefinition::new("hidden");
-/// Version of the record of an exception.
+/// The format version of exception records.
 pub const VERSION: u8 = 1;
-/// Version of the record of what it hid.
+/// The format version of suppression count records.
 pub const HIDDEN_VERSION: u8 = 1;
 
-/// Puts an exception in the place of an earlier one for the same.
+/// Writes an exception, replacing any earlier one with the same scope.
 pub(crate) fn write(txn: &WriteTransaction, exception: &Exception) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let id = exception.id().0;
@@ -24,7 +24,7 @@ pub(crate) fn write(txn: &WriteTransaction, exception: &Exception) -> Result<()>
     check("exceptions", table.len()? as usize, EXCEPTIONS)
 }
 
-/// Forgets an exception with what it hid; false when there is none.
+/// Deletes an exception and its suppression counts. Returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, id: ExceptionId) -> Result<bool> {
     txn.open_table(HIDDEN)?.remove(id.0)?;
     Ok(txn.open_table(TABLE)?.remove(id.0)?.is_some())
@@ -40,7 +40,7 @@ pub(crate) fn all(txn: &ReadTransaction) -> Result<Vec<Exception>> {
     Ok(exceptions)
 }
 
-/// Adds to what was hidden; of too many exceptions those that hid something last stay.
+/// Adds to the suppression counts. If the table is full, evicts the least recently used entries.
 pub(crate) fn hide(txn: &WriteTransaction, more: &BTreeMap<ExceptionId, Hidden>) -> Result<()> {
     let mut table = txn.open_table(HIDDEN)?;
     for (id, hidden) in more {

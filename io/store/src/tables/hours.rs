@@ -1,6 +1,7 @@
-//! `hours`: (hour of event time, node) → what the node counted in it.
+//! `hours`: (hour of event time, node) → that node's counts for the hour.
 //!
-//! Read whole to make forecasts, and by pages to tell other nodes. Of too many the earliest go.
+//! Forecasts read the whole table, and replication to peers reads it in pages. If it is full, the
+//! earliest hours are evicted.
 
 use crate::error::check;
 use crate::limits::{HOURS, HOURS_PAGE_BYTES, KEY_BYTES};
@@ -12,7 +13,7 @@ use threat::HourCounts;
 type Key = (i64, u64);
 
 pub(crate) const TABLE: TableDefinition<Key, &[u8]> = TableDefinition::new("hours");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
 fn key_bytes((hour, node): Key) -> [u8; 16] {
@@ -26,7 +27,7 @@ fn opened(key: Key, stored: &[u8]) -> Result<HourCounts> {
     record::open("hours", VERSION, &key_bytes(key), stored)
 }
 
-/// Adds to hours, and takes in what was told of others.
+/// Adds the `local` counts and merges those from `peers`.
 pub(crate) fn write(
     txn: &WriteTransaction,
     more: &[HourCounts],
@@ -69,7 +70,7 @@ fn change(
     Ok(())
 }
 
-/// Hands out all hours from one on, in order.
+/// Calls `f` for each entry from hour `from` on, in order.
 pub(crate) fn each(txn: &ReadTransaction, from: i64, mut f: impl FnMut(HourCounts)) -> Result<()> {
     for entry in txn.open_table(TABLE)?.range((from, 0)..)? {
         let (key, stored) = entry?;
@@ -78,7 +79,8 @@ pub(crate) fn each(txn: &ReadTransaction, from: i64, mut f: impl FnMut(HourCount
     Ok(())
 }
 
-/// The hours that are there after a key, or from it on, each with its sum; at most so many.
+/// Returns up to `limit` keys following `after`, each with the sum of its counts. If `inclusive`,
+/// starts at `after` itself.
 pub(crate) fn heads(
     txn: &ReadTransaction,
     after: Option<Key>,
@@ -89,7 +91,7 @@ pub(crate) fn heads(
     let from = match after {
         None => Unbounded,
         Some(key) if with => Included(key),
-        // redb refuses a range in which nothing can be.
+        // redb rejects an empty range.
         Some((i64::MAX, u64::MAX)) => return Ok(Vec::new()),
         Some(key) => Excluded(key),
     };
@@ -102,7 +104,7 @@ pub(crate) fn heads(
     Ok(heads)
 }
 
-/// Those of the hours that are there, about a page at most.
+/// Returns the entries that exist for `keys`, up to about one page.
 pub(crate) fn some(txn: &ReadTransaction, keys: &[(i64, u64)]) -> Result<Vec<HourCounts>> {
     let table = txn.open_table(TABLE)?;
     let (mut found, mut bytes) = (Vec::new(), 0);

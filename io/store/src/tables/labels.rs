@@ -1,4 +1,4 @@
-//! `labels`: threat → an analyst's classification, with the examples that models learn from.
+//! `labels`: finding → an analyst's classification, with the examples to train on.
 
 use crate::error::check;
 use crate::limits::LABELS;
@@ -9,10 +9,10 @@ use redb::{
 use threat::{Label, ThreatId};
 
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("labels");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
-/// Puts a label in the place of an earlier one of the same finding.
+/// Writes a label, replacing any earlier label of the same finding.
 pub(crate) fn write(txn: &WriteTransaction, label: &Label) -> Result<()> {
     let mut table = txn.open_table(TABLE)?;
     let id = label.finding.0;
@@ -21,7 +21,7 @@ pub(crate) fn write(txn: &WriteTransaction, label: &Label) -> Result<()> {
     check("labels", table.len()? as usize, LABELS)
 }
 
-/// False when there is none.
+/// Deletes a finding's label and returns whether it existed.
 pub(crate) fn remove(txn: &WriteTransaction, finding: ThreatId) -> Result<bool> {
     Ok(txn.open_table(TABLE)?.remove(finding.0)?.is_some())
 }

@@ -1,8 +1,9 @@
-//! `ledger`: (source, end offset) → what became of a batch; `ledger_heads`: source → its sums.
+//! `ledger`: (source, end offset) → the outcome of a batch, and `ledger_heads`: source → its
+//! totals.
 //!
-//! Every event has a verdict, and this is the proof: ranges of a source, how many events they held,
-//! how many verdicts were threats, and the hash of all verdicts. Old entries are folded into one
-//! sum per source, so that the totals stay exact for ever while the file stays small.
+//! The ledger proves that every event has a verdict. For each byte range of a source it records the
+//! number of events, the number flagged, and a hash of all verdicts. Old entries are folded into
+//! one sum per source, so the totals stay exact while the file stays small.
 
 use crate::error::check;
 use crate::limits::{KEY_BYTES, LEDGER_FOLD, LEDGER_KEPT};
@@ -12,60 +13,61 @@ use serde::{Deserialize, Serialize};
 
 pub(crate) const TABLE: TableDefinition<(&str, u64), &[u8]> = TableDefinition::new("ledger");
 pub(crate) const HEADS: TableDefinition<&str, &[u8]> = TableDefinition::new("ledger_heads");
-/// Version of both records.
+/// The format version of both record types.
 pub const VERSION: u8 = 1;
 
-/// What became of one range of a source.
+/// The outcome of one byte range of a source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LedgerEntry {
-    /// Run, source and segment, in one name.
+    /// A name that identifies the run, source and segment.
     pub source: String,
-    /// First byte of the range.
+    /// The start offset.
     pub start: u64,
-    /// Byte after the range.
+    /// The end offset, exclusive.
     pub end: u64,
-    /// Events in it, each with a verdict.
+    /// The number of events, each of which has a verdict.
     pub events: u64,
-    /// Verdicts that were threats.
+    /// The number of flagged verdicts.
     pub threats: u64,
-    /// BLAKE3 of the encoded verdicts. Of a folded entry: of the two hashes that it was made of.
+    /// The BLAKE3 hash of the encoded verdicts. For a folded entry, the hash of the two hashes that
+    /// were combined.
     pub verdicts: [u8; 32],
 }
 
-/// What is known of a source.
+/// The ledger of one source.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Ledger {
-    /// The sum of everything older than `entries`.
+    /// The sum of all entries older than `entries`.
     pub folded: Option<LedgerEntry>,
-    /// The latest entries one by one, in order.
+    /// The most recent entries, in order.
     pub entries: Vec<LedgerEntry>,
 }
 
 impl Ledger {
-    /// Events that have a verdict, in all.
+    /// Returns the total number of events with a verdict.
     pub fn events(&self) -> u64 {
         self.folded.iter().chain(&self.entries).map(|e| e.events).sum()
     }
 
-    /// Verdicts that were threats, in all.
+    /// Returns the total number of flagged verdicts.
     pub fn threats(&self) -> u64 {
         self.folded.iter().chain(&self.entries).map(|e| e.threats).sum()
     }
 
-    /// The source's last accounted byte.
+    /// Returns the end of the source's accounted range.
     pub fn end(&self) -> u64 {
         self.entries.last().or(self.folded.as_ref()).map_or(0, |e| e.end)
     }
 }
 
-/// The sums of a source.
+/// The totals of one source.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub(crate) struct Head {
-    /// Entries kept one by one.
+    /// The number of individual entries.
     kept: u64,
-    /// Last accounted byte.
+    /// The end of the accounted range.
     end: u64,
-    /// The sum of those that are not kept.
+    /// The sum of the folded entries.
     folded: Option<LedgerEntry>,
 }
 
@@ -83,7 +85,7 @@ fn head(
     record::open("ledger_heads", VERSION, source.as_bytes(), stored.value()).map(Some)
 }
 
-/// Appends entries; how many lay inside of what is accounted for already and were left out.
+/// Appends entries, and returns the number skipped because their range was already accounted for.
 pub(crate) fn write(txn: &WriteTransaction, entries: &[LedgerEntry]) -> Result<u64> {
     let mut stale = 0;
     let mut table = txn.open_table(TABLE)?;
@@ -138,7 +140,7 @@ fn fold(table: &mut Table<(&str, u64), &[u8]>, source: &str, head: &mut Head) ->
     Ok(())
 }
 
-/// The source's last accounted byte; 0 for one that is not known.
+/// Returns the end of a source's accounted range, or 0 for an unknown source.
 pub(crate) fn end(txn: &ReadTransaction, source: &str) -> Result<u64> {
     Ok(head(&txn.open_table(HEADS)?, source)?.map_or(0, |h| h.end))
 }

@@ -1,4 +1,4 @@
-//! `meta`: name → number. The schema of the file and the incarnation of its owner.
+//! `meta`: name → number. Holds the schema version and the incarnation.
 
 use crate::{Error, Result, record};
 use redb::{ReadableTable, TableDefinition};
@@ -6,10 +6,10 @@ use redb::{ReadableTable, TableDefinition};
 pub(crate) const TABLE: TableDefinition<&str, &[u8]> = TableDefinition::new("meta");
 const VERSION: u8 = 1;
 
-/// The schema of the whole file; see `migrate.rs`.
+/// The key of the file's schema version. See `migrate.rs`.
 pub(crate) const SCHEMA: &str = "schema";
 
-/// How often this state was opened for writing.
+/// The key of the number of times the file was opened for writing.
 pub(crate) const INCARNATION: &str = "incarnation";
 
 pub(crate) fn get(
@@ -26,7 +26,7 @@ pub(crate) fn put(table: &mut redb::Table<&str, &[u8]>, name: &str, value: u64) 
     Ok(())
 }
 
-/// A name that must be there.
+/// Returns a value that must exist.
 pub(crate) fn need(
     table: &impl ReadableTable<&'static str, &'static [u8]>,
     name: &str,

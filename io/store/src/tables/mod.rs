@@ -1,6 +1,6 @@
-//! The schema: one file per table, with its key, its record and its version byte.
+//! The schema. Each table has a module that defines its key, record and version byte.
 //!
-//! To change a record: raise the version in its file and add a step to `migrate.rs`.
+//! To change a record, raise the version in its module and add a step to `migrate.rs`.
 
 pub mod blobs;
 pub mod bundles;
@@ -18,7 +18,7 @@ pub mod threats;
 use crate::Result;
 use redb::WriteTransaction;
 
-/// Creates every table, so that reads of an empty store find them.
+/// Creates every table, so that reads succeed on an empty store.
 pub(crate) fn create(txn: &WriteTransaction) -> Result<()> {
     txn.open_table(checkpoints::TABLE)?;
     txn.open_table(ledger::TABLE)?;

@@ -1,7 +1,7 @@
-//! `threats`: id → the whole threat; `threats_index`: (severity, last seen, id), for listing.
+//! `threats`: ID → finding, and `threats_index`: (severity, last seen, ID) for listing.
 //!
-//! One index serves both orders: most severe first is the index read backwards, latest first is a
-//! merge of its five severities.
+//! One index serves both orders. Most severe first is a reverse scan, and latest first is a merge
+//! of the five severity ranges.
 
 use crate::limits::{FIND_IDS, LIST_THREATS};
 use crate::{Error, Result, record};
@@ -14,17 +14,16 @@ use threat::{Severity, Threat, ThreatId, Timestamp};
 pub(crate) const TABLE: TableDefinition<u128, &[u8]> = TableDefinition::new("threats");
 pub(crate) const INDEX: TableDefinition<(u8, i64, u128), ()> =
     TableDefinition::new("threats_index");
-/// Version of the record.
+/// The record format version.
 pub const VERSION: u8 = 1;
 
-/// Where a threat stands in the index: hand the last one of a list in as [`Query::after`].
+/// The index key of a finding. Pass the last key of a page as [`FindingQuery::after`] to get the
+/// next page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ThreatKey {
-    /// Its severity.
     pub severity: Severity,
-    /// Event time of its last verdict.
+    /// The event time of the last verdict.
     pub last_seen: Timestamp,
-    /// Its identity.
     pub id: ThreatId,
 }
 
@@ -40,28 +39,27 @@ impl ThreatKey {
     }
 }
 
-/// In which order to list.
+/// The sort order of a list of findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Order {
-    /// Gravest first; of equal severity the last seen first.
+    /// Most severe first, then most recently seen.
     #[default]
     Severest,
-    /// Last seen first; of equal time the most severe first.
+    /// Most recently seen first, then most severe.
     Latest,
 }
 
-/// Which threats to list.
+/// The filter, order and pagination for listing findings.
 #[derive(Clone, Copy, Debug)]
 pub struct Query {
-    /// In which order.
     pub order: Order,
-    /// Only of this severity or more.
+    /// The minimum severity.
     pub severity: Severity,
-    /// Only with a verdict at this event time or later.
+    /// Only findings with a verdict at or after this event time.
     pub since: Option<Timestamp>,
-    /// Go on after this one of an earlier list in the same order.
+    /// The last key of the previous page, which must have used the same order.
     pub after: Option<ThreatKey>,
-    /// At most so many, and never over [`LIST_THREATS`].
+    /// The page size, capped at [`MAX_LISTED_FINDINGS`].
     pub limit: usize,
 }
 
@@ -116,8 +114,8 @@ pub(crate) fn remove(txn: &WriteTransaction, threats: &[ThreatId]) -> Result<()>
     Ok(())
 }
 
-/// Those to forget so that no more than so many are kept: the ones seen last the longest ago. Of
-/// many too many the next call gives more.
+/// Returns the least recently seen findings that must be evicted to leave `capacity`. A large
+/// excess takes several calls.
 pub(crate) fn oldest(txn: &WriteTransaction, kept: u64) -> Result<Vec<ThreatId>> {
     let over = txn.open_table(TABLE)?.len()?.saturating_sub(kept).min(LIST_THREATS as u64);
     if over == 0 {
@@ -144,7 +142,7 @@ pub(crate) fn len(txn: &ReadTransaction) -> Result<u64> {
     Ok(txn.open_table(TABLE)?.len()?)
 }
 
-/// Hands out every threat by id, without holding them all.
+/// Calls `f` for each finding in ID order, without loading them all.
 pub(crate) fn each(txn: &ReadTransaction, mut f: impl FnMut(Threat)) -> Result<()> {
     for entry in txn.open_table(TABLE)?.iter()? {
         let (key, stored) = entry?;
@@ -155,7 +153,7 @@ pub(crate) fn each(txn: &ReadTransaction, mut f: impl FnMut(Threat)) -> Result<(
 
 type Key = (u8, i64, u128);
 
-/// The part of one severity's index that the query wants; `None` when there is none.
+/// Returns the bounds of the query within one severity's index range, or `None` if they are empty.
 fn part(q: &Query, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
     let s = severity.id();
     let low = (s, q.since.map_or(i64::MIN, Timestamp::micros), 0);
@@ -165,13 +163,14 @@ fn part(q: &Query, severity: Severity) -> Option<(Bound<Key>, Bound<Key>)> {
         (Some(after), _) if severity == after.severity => Bound::Excluded(after.raw()),
         (Some(after), Order::Severest) if severity > after.severity => return None,
         (Some(_), Order::Severest) => whole,
-        // Of equal time the gravest is first, so graver ones of that time have been listed.
+        // Ties in time are ordered by severity, so more severe findings at that time were already
+        // listed.
         (Some(after), Order::Latest) if severity > after.severity => {
             Bound::Excluded((s, after.last_seen.micros(), 0))
         }
         (Some(after), Order::Latest) => Bound::Included((s, after.last_seen.micros(), u128::MAX)),
     };
-    // redb refuses a range that ends before it starts.
+    // redb rejects a range that ends before it starts.
     let (Bound::Included(end) | Bound::Excluded(end)) = high else { return None };
     (low <= end).then_some((Bound::Included(low), high))
 }
@@ -187,12 +186,13 @@ pub(crate) fn list(txn: &ReadTransaction, q: &Query) -> Result<Vec<Threat>> {
     }
     let mut found = Vec::new();
     while found.len() < q.limit.min(LIST_THREATS) {
-        // The first range that has anything is the gravest; the latest is the greatest time.
+        // By severity, take the first non-empty range. By time, take the range with the latest
+        // entry.
         let mut best: Option<(usize, i64)> = None;
         for (i, range) in ranges.iter_mut().enumerate() {
             let time = match range.peek() {
                 Some(Ok(key)) => key.1,
-                // Let the error out below.
+                // Select this range, so that its error is returned below.
                 Some(Err(_)) => i64::MAX,
                 None => continue,
             };
@@ -214,7 +214,7 @@ pub(crate) fn list(txn: &ReadTransaction, q: &Query) -> Result<Vec<Threat>> {
     Ok(found)
 }
 
-/// Ids that begin with these hexadecimal digits, at most [`FIND_IDS`]; none for what is not
+/// Returns up to [`MAX_PREFIX_MATCHES`] IDs that start with `prefix`, or none if it is not
 /// hexadecimal.
 pub(crate) fn find(txn: &ReadTransaction, prefix: &str) -> Result<Vec<ThreatId>> {
     let digits = prefix.len();

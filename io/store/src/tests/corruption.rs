@@ -1,12 +1,12 @@
-//! A bit that flips on the disk is found: at the next open by the page checksums, while running by
-//! the sum of the record.
+//! Tests that bit flips are detected: by page checksums on open, and by record checksums at
+//! runtime.
 
 use super::*;
 use crate::sim::SimDisk;
 use crate::{Error, Query, Store, tables};
 use redb::{Database, ReadableDatabase, ReadableTable, TableDefinition};
 
-/// Flips a bit in the middle of every record of a table, behind the store's back.
+/// Flips a bit in the middle of every record of a table, bypassing the store.
 fn damage<K>(disk: &SimDisk, table: TableDefinition<K, &'static [u8]>)
 where
     for<'a> K: redb::Key + redb::Value<SelfType<'a> = K> + 'static,
@@ -56,7 +56,7 @@ fn a_flipped_bit_in_a_value_is_found_on_read() {
     ] {
         assert!(matches!(error, Error::Corrupt { .. }) && error.is_fatal(), "{error}");
     }
-    // Writing over it reads the old one, and that ends the store.
+    // Overwriting reads the old record, which fails the store permanently.
     assert!(s.commit(&c).unwrap_err().is_fatal());
     assert!(s.flush().unwrap_err().is_fatal());
 }
@@ -73,7 +73,7 @@ fn a_flipped_bit_under_a_running_store_is_found_on_read() {
     };
     s.commit(&put("mine", &secret)).unwrap();
     drop(s);
-    // A cache of its own size would hide the disk: open without one.
+    // Disable the cache, which would hide the corruption.
     let places = disk.find(&secret);
     assert!(!places.is_empty());
     let db = Database::builder().set_cache_size(0).create_with_backend(disk.backend()).unwrap();

@@ -1,4 +1,4 @@
-//! Real files: creation, the lock, and kill -9.
+//! Tests on real files: creation, locking and `kill -9`.
 
 use super::*;
 use crate::{Error, Store};
@@ -22,7 +22,7 @@ fn a_state_is_created_with_its_folder_and_opened_again() {
 fn a_creation_that_was_cut_off_is_done_again() {
     let dir = tempfile::tempdir().unwrap();
     let path = dir.path().join("state.redb");
-    // What a power cut in the middle leaves under the temporary name: the magic number is zero.
+    // A power cut during creation leaves a temporary file with a zero magic number.
     std::fs::write(dir.path().join("state.redb.new"), vec![0; 4096]).unwrap();
     assert_eq!(Store::open(&path).unwrap().view().unwrap().threat_count().unwrap(), 0);
 }
@@ -50,10 +50,10 @@ fn a_second_opener_is_told_what_to_do() {
     Store::open(&path).unwrap();
 }
 
-/// Names the file to the child of the test below.
+/// The environment variable that passes the database path to the child process.
 const CHILD: &str = "STORE_TEST_FILE";
 
-/// The writer that gets killed: prints each acknowledged offset.
+/// The child process to be killed. It prints each acknowledged offset.
 #[test]
 #[ignore = "run by kill_nine_keeps_position_and_counts_together as a process of its own"]
 fn kill_nine_writer() {
@@ -102,10 +102,10 @@ fn kill_nine_keeps_position_and_counts_together() {
         while last < upto {
             last = acknowledged(out.next().expect("the writer runs")).unwrap_or(last);
         }
-        // SIGKILL, at whatever point the writer has got to by now.
+        // SIGKILL the writer at an arbitrary point.
         child.kill().unwrap();
         child.wait().unwrap();
-        // A line may be cut off by the kill.
+        // The kill may truncate the last line.
         let rest = out
             .map_while(Result::ok)
             .filter_map(|l| l.strip_prefix("acknowledged ").and_then(|n| n.parse::<u64>().ok()));
@@ -121,7 +121,7 @@ fn kill_nine_keeps_position_and_counts_together() {
     }
 }
 
-/// p50, p99 and maximum in microseconds of a thousand calls.
+/// Prints the p50, p99 and maximum latency of a thousand calls, in microseconds.
 fn time(name: &str, mut call: impl FnMut(u64)) {
     let mut micros: Vec<_> = (0..1_000)
         .map(|i| {
@@ -134,9 +134,9 @@ fn time(name: &str, mut call: impl FnMut(u64)) {
     println!("{name}: p50 {} us, p99 {} us, max {} us", micros[500], micros[990], micros[999]);
 }
 
-/// `cargo test -p store --release commit_latency -- --ignored --nocapture`
+/// Measures commit latency, with a raw fsync from the same run as the baseline.
 ///
-/// Beside the disk's own sync, measured in the same run.
+/// `cargo test -p store --release commit_latency -- --ignored --nocapture`
 #[test]
 #[ignore = "a measurement"]
 fn commit_latency() {

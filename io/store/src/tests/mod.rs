@@ -1,4 +1,4 @@
-//! Tests of the store as a whole, and what they share.
+//! Tests of the whole store, and their shared fixtures.
 
 mod corruption;
 mod files;
@@ -15,7 +15,7 @@ use threat::{
     ThreatClass, ThreatId, Timestamp, Verdict, VerdictSource, Vote,
 };
 
-/// A threat of host `n` that was seen so often.
+/// Returns a finding for host `n` with `count` verdicts.
 fn threat(n: u32, count: u64) -> Threat {
     let entity = Entity::Host(Host::Ip(std::net::Ipv4Addr::from_bits(0x0a00_0000 + n).into()));
     let class = ThreatClass::ALL[n as usize % ThreatClass::ALL.len()];
@@ -102,7 +102,7 @@ fn entity(workload: u32, key: u64, sequence: u64) -> EntityState {
     EntityState { workload, kind: 2, key, epoch: 4, sequence, owner: key + 9, bytes }
 }
 
-/// A commit with one of everything.
+/// Returns a commit with one entry of each kind.
 fn one_of_each() -> Commit {
     let t = threat(4, 3);
     Commit {

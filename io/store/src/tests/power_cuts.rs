@@ -1,28 +1,29 @@
-//! Seeded power cuts: what was acknowledged is there, and position and counts belong together.
+//! Seeded power cuts. Acknowledged commits must survive, and positions must stay consistent with
+//! counts.
 
 use super::*;
 use crate::sim::SimDisk;
 use crate::{Query, Store};
 use threat::entropy::Rng;
 
-/// The source of these tests.
 const SOURCE: &str = "source/a";
-/// Threats that its events go to.
+/// The number of findings that events are spread over.
 const THREATS: u32 = 6;
 
-/// What the writer knows: the state after each commit that may be on the disk.
+/// The writer's model of the states that may be on disk.
 struct Model {
-    /// Offset after the last durable commit that was acknowledged.
+    /// The offset after the last acknowledged durable commit.
     safe: u64,
-    /// Offset after the last commit that was tried.
+    /// The offset after the last attempted commit.
     tried: u64,
-    /// Commits that were possible ends: `safe`, `tried` and everything between.
+    /// The offsets of all commits from `durable` to `attempted`.
     ends: Vec<u64>,
-    /// Verdicts per threat at the present offset.
+    /// The number of verdicts per finding at the current offset.
     counts: [u64; THREATS as usize],
 }
 
-/// Reads everything back and checks that it tells one story; its offset. `Err` says what is wrong.
+/// Reads the store back, checks its consistency, and returns its offset. `Err` describes the
+/// violation.
 fn audit(s: &Store, model: &mut Model) -> Result<u64, String> {
     let v = s.view().map_err(|e| e.to_string())?;
     let text = |e: crate::Error| e.to_string();
@@ -57,7 +58,7 @@ fn audit(s: &Store, model: &mut Model) -> Result<u64, String> {
     Ok(offset)
 }
 
-/// One batch: some events, each a verdict on one threat.
+/// Generates a commit of random events, each flagged for one finding.
 fn batch(rng: &mut Rng, model: &mut Model) -> Commit {
     let (start, mut touched) = (model.tried, std::collections::BTreeSet::new());
     for _ in 0..=rng.below(40) {
@@ -79,7 +80,7 @@ fn batch(rng: &mut Rng, model: &mut Model) -> Commit {
     }
 }
 
-/// What breaks the power in a cycle.
+/// The fault that ends a cycle.
 #[derive(Clone, Copy, PartialEq)]
 enum Fault {
     Cut,
@@ -87,7 +88,7 @@ enum Fault {
     Kill,
 }
 
-/// Cycles of open, audit, commits and a fault; how many cuts fell into an open, or what went wrong.
+/// Runs cycles of open, audit, commits and a fault. Returns the number of faults that hit an open.
 fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
     let disk = SimDisk::new(seed);
     let mut rng = Rng::fork(seed, "workload");
@@ -103,7 +104,7 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
         }
         match Store::with_backend(disk.backend()) {
             Ok(s) => {
-                // Opening ended with a durable commit, so what it found is safe from now on.
+                // Opening ends with a durable commit, so the recovered state is durable.
                 model.safe = audit(&s, &mut model).map_err(|e| format!("cycle {cycle}: {e}"))?;
                 for step in 0..40 {
                     if last {
@@ -135,7 +136,7 @@ fn run(seed: u64, cycles: u32, ignore_sync: bool) -> Result<u64, String> {
     Ok(in_open)
 }
 
-/// Seeds times cycles: 1,600 faults.
+/// With `CYCLES`, this gives 1,600 faults.
 const SEEDS: u64 = 400;
 const CYCLES: u32 = 4;
 

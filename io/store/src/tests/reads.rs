@@ -1,4 +1,4 @@
-//! What is committed is read back, in order, within its limits, and nothing is counted twice.
+//! Tests that committed data is read back in order, within limits, and without double counting.
 
 use super::*;
 use crate::limits::{FIND_IDS, LEDGER_FOLD, LEDGER_KEPT};
@@ -83,7 +83,7 @@ fn a_refused_commit_leaves_nothing() {
     };
     assert!(matches!(s.commit(&far), Err(Error::Limit { found: 256, limit: 255, .. })));
     assert_eq!(s.view().unwrap().checkpoint("source/a").unwrap().unwrap(), b"position 10");
-    // Neither was fatal.
+    // Neither error was fatal.
     s.commit(&Commit { durable: true, ..Commit::default() }).unwrap();
 }
 

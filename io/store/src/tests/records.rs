@@ -1,5 +1,5 @@
-//! The bytes of every kind of record stand in `tests/golden/records.txt`: a change of a noun that
-//! changes them needs a new version byte and a migration, and this test says so.
+//! Compares the encoding of every record kind with `tests/golden/records.txt`. A change to the
+//! encoding needs a new version byte and a migration.
 
 use super::*;
 use crate::record::seal;

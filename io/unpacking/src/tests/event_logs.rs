@@ -1,4 +1,4 @@
-//! Windows event logs: made ones whose every byte is known, and real ones where they are at hand.
+//! Tests with synthetic Windows event logs, and with real ones if they are available.
 
 use super::packers::{gzip, zip};
 use super::{Held, Outcome, read_to_end, refused, text, unpack};
@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 const CHUNK: usize = 64 << 10;
 
-/// A chunk that is being written.
+/// A builder for one chunk.
 struct Chunk {
     bytes: Vec<u8>,
     first: u64,
@@ -22,7 +22,7 @@ impl Chunk {
         Self { bytes: vec![0; 512], first, next: first, template: None }
     }
 
-    /// A name where it is used first: the reference names what follows it.
+    /// Writes a name inline, with a reference that points just past itself.
     fn name(&mut self, name: &str) {
         let place = self.bytes.len() as u32 + 4;
         self.bytes.extend(place.to_le_bytes());
@@ -137,7 +137,7 @@ fn line(user: &str) -> String {
     )
 }
 
-/// As a file.
+/// Reads `bytes` as a seekable file.
 fn file(bytes: Vec<u8>) -> Outcome {
     read_to_end(Source::File(Box::new(Cursor::new(bytes))), 1_000).unwrap()
 }
@@ -164,14 +164,14 @@ fn damaged_chunks_are_passed_over_and_counted() {
         bytes[at] ^= 0x55;
         let read = file(bytes);
         if (120..124).contains(&(at - 4096 - CHUNK)) {
-            continue; // Flags may say that there are no sums.
+            continue; // Corrupting the flags may disable the checksums.
         }
         assert_eq!(String::from_utf8(read.text).unwrap(), rest, "at {at}");
         assert!(read.problems[0].starts_with("damaged chunks"), "{:?}", read.problems);
     }
     for cut in (130..whole.len()).step_by(997) {
         let read = file(whole[..cut].to_vec());
-        // Room behind the records may be missing.
+        // Losing only the unused space after the records is not an error.
         let (begun, lines) =
             ((cut.max(4096) - 4096).div_ceil(CHUNK), read.text.split(|b| *b == b'\n'));
         let told = read.error.is_some() || !read.problems.is_empty();
@@ -181,7 +181,7 @@ fn damaged_chunks_are_passed_over_and_counted() {
 
 #[test]
 fn the_last_records_of_a_log_that_was_copied_while_in_use_are_read() {
-    // The header of the chunk knows of the first record alone.
+    // The chunk header covers only the first record.
     let (old, new) = (Chunk::new(1).record("alice"), Chunk::new(1).record("alice").record("bob"));
     let (old, mut new) = (old.finish(), new.finish());
     new[..512].copy_from_slice(&old[..512]);
@@ -218,7 +218,7 @@ fn a_template_that_holds_itself_ends() {
     assert_eq!(read.problems.len(), 1, "{read:?}");
 }
 
-/// Event logs of real attacks.
+/// Returns the paths of event logs from real attacks.
 fn real() -> Vec<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/data/evtx-mitre");
     let folders = std::fs::read_dir(&root).into_iter().flatten().flatten();

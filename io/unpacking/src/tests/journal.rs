@@ -1,11 +1,11 @@
-//! Journals as `journalctl -o export` writes them.
+//! Tests with the output format of `journalctl -o export`.
 
 use super::{Slow, text, unpack};
 use crate::{Source, Unpacked};
 use serde_json::{Value, json};
 use std::io::Read;
 
-/// A field whose value is no plain text.
+/// Encodes a binary field.
 fn binary(name: &str, value: &[u8]) -> Vec<u8> {
     let length = (value.len() as u64).to_le_bytes();
     [name.as_bytes(), b"\n", &length, value, b"\n"].concat()
@@ -42,7 +42,7 @@ fn a_cut_export_gives_its_whole_entries_and_tells() {
     for cut in 16..export.len() {
         let read = unpack(export[..cut].to_vec()).unwrap();
         let found = entries(&read.text);
-        // Between two lines nothing tells that more was to come.
+        // Truncation at a line boundary is undetectable.
         let between = export[cut - 1] == b'\n';
         assert!(read.error.is_some() || between, "cut at {cut}");
         assert!(between || whole.starts_with(&found), "cut at {cut}: {found:?}");

@@ -1,4 +1,4 @@
-//! Logs packed as people find them, cut and damaged at every place.
+//! Tests of every container format, including truncation and corruption at every offset.
 
 mod event_logs;
 mod journal;
@@ -9,7 +9,7 @@ use packers::{Held, bzip2, gzip, lines, tar, utf16, xz, zip, zstd};
 use proptest::prelude::*;
 use std::io::{self, Cursor, Read};
 
-/// What came of a source.
+/// The result of reading a source to its end.
 #[derive(Debug)]
 struct Outcome {
     text: Vec<u8>,
@@ -31,7 +31,7 @@ fn read_to_end(source: Source, at_once: usize) -> Result<Outcome, Error> {
     Ok(Outcome { text, error, problems: source.problems() })
 }
 
-/// Gives at most so many bytes at once.
+/// A reader that returns at most a fixed number of bytes per call.
 struct Dripping(Cursor<Vec<u8>>, usize);
 
 impl Read for Dripping {
@@ -55,7 +55,7 @@ fn refused(bytes: Vec<u8>) -> String {
     unpack(bytes).unwrap_err().to_string()
 }
 
-/// Every packing of a text, by name.
+/// Returns `text` in every supported format, with the format's name.
 fn packed(text: &[u8]) -> Vec<(&'static str, Vec<u8>)> {
     let (a, b) = text.split_at(text.iter().position(|b| *b == b'\n').map_or(0, |n| n + 1));
     let twice = |pack: fn(&[u8]) -> Vec<u8>| [pack(a), pack(b)].concat();
@@ -125,9 +125,9 @@ fn a_cut_source_gives_what_is_good_and_tells_that_it_is_cut() {
                 assert!(name.starts_with("tar") && cut < 512, "{name} cut at {cut}");
                 continue;
             };
-            // Half a character shows as such.
+            // A truncated character becomes a replacement character.
             let good = read.text.strip_suffix("\u{fffd}".as_bytes()).unwrap_or(&read.text);
-            // The first bytes of what was packed twice do not tell that: they pass for text.
+            // With nested formats, a short prefix of the inner container can pass for text.
             let twice =
                 ["tar.gz", " in "].iter().any(|n| name.contains(n)) || name.contains("within");
             let beginning = twice && good.len() < 512 && read.error.is_some();
@@ -161,9 +161,9 @@ fn damage_that_changes_the_text_is_told() {
     let text = lines(300);
     for (name, bytes) in packed(&text) {
         if matches!(name, "plain" | "tar") || name.starts_with("UTF-16") && !name.contains("zstd") {
-            continue; // They have no checksums.
+            continue; // These formats have no checksums.
         }
-        // Without its first bytes it may be anything.
+        // Skip the magic number, without which the format is unknown.
         for at in (8..bytes.len()).step_by(3) {
             let mut bytes = bytes.clone();
             bytes[at] ^= 0x10;
@@ -204,7 +204,7 @@ fn what_is_no_text_in_an_archive_is_passed_over_and_told() {
     assert!(read.problems[1].contains("secret.log") && read.problems[1].contains("password"));
     let read = unpack(tar(&[("a.log", b"one"), ("a.bin", program), ("b.log", b"two")])).unwrap();
     assert_eq!((&read.text[..], read.problems.len()), (&b"one\ntwo"[..], 1));
-    // One that is damaged costs itself alone.
+    // A corrupt member does not affect the others.
     let mut archive = zip(&[("a", b"one\n", Held::Stored), ("b", b"two\n", Held::Stored)]);
     archive[31] ^= 1;
     let read = unpack(archive).unwrap();
@@ -231,7 +231,7 @@ fn lines_that_end_as_on_old_macs_end() {
     assert_eq!(text(old.to_vec()), new);
     assert_eq!(text(utf16(old, true, true)), new);
     assert_eq!(text(gzip(old)), new);
-    // A long first line, of which the head ends between the two.
+    // The sniffed prefix ends between the CR and LF of a long first line.
     let long = [vec![b'a'; 511], b"\r\nb\r\n".to_vec()].concat();
     assert_eq!(text(long.clone()), long);
 }
@@ -248,7 +248,7 @@ fn zero_bytes_are_left_out_and_counted() {
             assert!(read.problems[0].ends_with(&format!(": {all}")), "{read:?}");
         }
     }
-    // Power was lost in the middle of a line: what follows is another one.
+    // Power was lost mid-line, so the text after the zeros is a new line.
     let half = &b"Jan  1 00:00:03 gate ker"[..];
     let read = unpack([lines, half, &zeros(4_000), lines].concat()).unwrap();
     assert_eq!(read.text, [lines, half, &b"\n"[..], lines].concat());
@@ -276,7 +276,7 @@ fn what_is_not_read_says_what_to_do() {
         let told = refused(bytes);
         assert!(told.contains(word), "{told}");
     }
-    // Text that only begins like a magic is text.
+    // Text that merely starts like a magic number is still text.
     assert_eq!(text(b"BZhello from a log".to_vec()), b"BZhello from a log");
     assert_eq!(text(b"\xef\xbb\xbfts,uid\n".to_vec()), b"\xef\xbb\xbfts,uid\n");
 }
@@ -285,7 +285,7 @@ fn zeros_between(words: &[&[u8]]) -> Vec<u8> {
     words.iter().flat_map(|word| [*word, &[0; 24]].concat()).collect()
 }
 
-/// A pipe that hands out its line and then waits for ever.
+/// A pipe that returns one line and would then block forever.
 struct Slow(Option<Vec<u8>>);
 
 impl Read for Slow {
@@ -307,7 +307,7 @@ fn a_slow_pipe_gives_a_line_at_once() {
     }
 }
 
-/// A disk that fails after some bytes.
+/// A reader that fails after its data.
 struct Failing(Cursor<Vec<u8>>);
 
 impl Read for Failing {

@@ -1,10 +1,10 @@
-//! What writes logs as people find them.
+//! Encoders that produce test inputs in each supported format.
 
 use flate2::write::{DeflateEncoder, GzEncoder};
 use flate2::{Compression, Crc};
 use std::io::Write;
 
-/// Lines that are no two the same.
+/// Returns `n` distinct lines.
 pub fn lines(n: usize) -> Vec<u8> {
     (0..n).flat_map(|i| format!("{i}\trecord {}\n", i * i).into_bytes()).collect()
 }
@@ -32,12 +32,12 @@ fn crc(bytes: &[u8]) -> u32 {
     crc.sum()
 }
 
-/// With its checksum behind it.
+/// Appends the CRC-32.
 fn summed(bytes: &[u8]) -> Vec<u8> {
     [bytes, &crc(bytes).to_le_bytes()].concat()
 }
 
-/// A number of seven bits a byte.
+/// Encodes a varint with seven bits per byte.
 fn varint(mut n: usize) -> Vec<u8> {
     let mut bytes = Vec::new();
     while n > 0x7f {
@@ -53,7 +53,7 @@ fn filled_up(mut bytes: Vec<u8>) -> Vec<u8> {
     bytes
 }
 
-/// XZ whose content is as it was: the container with its sums, without the compression.
+/// Builds an XZ container with valid checksums and uncompressed content.
 pub fn xz(bytes: &[u8]) -> Vec<u8> {
     let flags = [0, 1]; // CRC-32
     let header = summed(&[2, 0, 0x21, 1, 0x16, 0, 0, 0]);
@@ -75,12 +75,12 @@ pub fn xz(bytes: &[u8]) -> Vec<u8> {
     [head, header, filled_up(block), sum, index, tail].concat()
 }
 
-/// How a zip archive holds a file.
+/// The way a file is stored in a zip archive.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Held {
     Stored,
     Deflated,
-    /// As written into a pipe: its sizes stand behind it.
+    /// Deflated with a trailing data descriptor, as when written to a pipe.
     Streamed,
     Encrypted,
 }
@@ -139,7 +139,7 @@ pub fn tar(files: &[(&str, &[u8])]) -> Vec<u8> {
     out
 }
 
-/// UTF-16, the lower byte first or not, with its mark or without.
+/// Encodes UTF-16 in either byte order, with or without a BOM.
 pub fn utf16(text: &[u8], low_first: bool, mark: bool) -> Vec<u8> {
     let text = std::str::from_utf8(text).unwrap();
     let units = mark.then_some(0xfeff).into_iter().chain(text.encode_utf16());

@@ -1,4 +1,4 @@
-//! What happened to a log while nobody followed it.
+//! Tests changes to a log while the follower is stopped.
 
 use super::*;
 
@@ -33,7 +33,7 @@ fn rotated_once_or_often_while_down() {
         w.drain(&mut f);
         w.check();
         assert_eq!(f.segment().unwrap().number(), rotations);
-        // And again, from the new place.
+        // Restart again, from the new position.
         f = w.restart(f);
         w.write(5);
         w.drain(&mut f);
@@ -69,7 +69,7 @@ fn resumed_in_the_middle_of_a_packed_file() {
     let segment = f.segment().unwrap();
     w.rotate();
     w.write(5);
-    // Half of it was done, then the file was packed, then packed files were renamed.
+    // Half of the file was processed before it was compressed.
     let half = segment.checkpoint(20_000).to_bytes().unwrap();
     w.pack("conn.log.1");
     w.got = first[..20_000].to_vec();
@@ -224,7 +224,7 @@ fn any_order_of_what_can_happen_gives_each_byte_once() {
     for seed in 0..150 {
         let mut rng = Rng::new(seed);
         let mut w = World::new();
-        // A log lives with one way of being rotated.
+        // Each log uses a single rotation scheme.
         let copying = rng.chance(0.5);
         w.write(1 + rng.below(80) as u64);
         let mut f = w.follower();
@@ -240,7 +240,7 @@ fn any_order_of_what_can_happen_gives_each_byte_once() {
                         w.write(1);
                     }
                     if copying {
-                        // Each file begins with bytes of its own, as logs with times do.
+                        // Each file starts with unique bytes, as timestamped logs do.
                         w.write(1);
                     }
                 }

@@ -1,4 +1,4 @@
-//! Every way in which a log moves, on real files. Each byte must come once and in order.
+//! Tests every kind of rotation on real files. Each byte must be read once and in order.
 
 mod down;
 mod running;
@@ -8,7 +8,7 @@ use flate2::{Compression, write::GzEncoder};
 use std::fs;
 use std::io::Write;
 
-/// A folder with a log, what was written to it, and what a follower gave out.
+/// A directory with a log, the bytes written to it, and the bytes a follower returned.
 struct World {
     dir: tempfile::TempDir,
     written: Vec<u8>,
@@ -35,7 +35,7 @@ impl World {
         Follower::new(&self.log(), Start::Beginning)
     }
 
-    /// Appends so many lines to `name`, and expects them.
+    /// Appends `lines` lines to `name` and to the expected output.
     fn write_to(&mut self, name: &str, lines: u64) {
         let mut file = File::options().append(true).create(true).open(self.path(name)).unwrap();
         for _ in 0..lines {
@@ -84,7 +84,7 @@ impl World {
         fs::remove_file(self.path(name)).unwrap();
     }
 
-    /// Polls until nothing comes for longer than the grace.
+    /// Polls until the log has been idle for longer than the grace period.
     fn drain(&mut self, f: &mut Follower) {
         let mut quiet = 0;
         while quiet < 2 * GRACE_POLLS {
@@ -102,7 +102,7 @@ impl World {
         }
     }
 
-    /// Stores the position as a node would, and starts anew from it.
+    /// Saves the position as a node would, and resumes from it.
     fn restart(&self, f: Follower) -> Follower {
         let bytes = f.segment().unwrap().checkpoint(f.offset()).to_bytes().unwrap();
         drop(f);

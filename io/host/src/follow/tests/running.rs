@@ -1,4 +1,4 @@
-//! What happens to a log while it is followed.
+//! Tests changes to a log while it is being followed.
 
 use super::*;
 
@@ -26,7 +26,7 @@ fn a_handle_that_can_be_read_no_more_is_replaced() {
     let current = f.current.as_mut().unwrap();
     let Segment { path, number, id, modified, head, .. } = &*current.segment;
     let (path, head) = (path.clone(), Mutex::new(head.lock().unwrap().clone()));
-    // As the handle of a file on a machine that was started again.
+    // Simulate a stale network file handle.
     let file = File::options().write(true).open(w.path("conn.log.1")).ok();
     let (number, id, modified) = (*number, *id, *modified);
     current.segment = Arc::new(Segment { path, number, id, modified, file, head });
@@ -56,7 +56,7 @@ fn renamed_while_running_and_written_to_for_a_while() {
     w.write(10);
     w.drain(&mut f);
     w.rotate();
-    // The writer has not been told yet.
+    // The writer has not reopened its log yet.
     w.write_to("conn.log.1", 5);
     w.drain(&mut f);
     w.check();
@@ -92,13 +92,13 @@ fn copied_and_truncated_while_running() {
     let mut f = w.follower();
     w.write(100);
     w.drain(&mut f);
-    // Some lines that the follower has not seen when the file is truncated.
+    // These lines are still unread when the file is truncated.
     w.write(20);
     w.copy_truncate();
     w.write(3);
     w.drain(&mut f);
     w.check();
-    // And grown beyond the old position before the next poll.
+    // The file also grows past the old position before the next poll.
     w.write(5);
     w.copy_truncate();
     w.write(500);
