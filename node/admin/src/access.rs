@@ -1,4 +1,4 @@
-//! Links, sessions and keys, by which people and programs sign in to the API.
+//! Management of the API's credentials: sign-in links, sessions and API keys.
 
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
@@ -11,19 +11,17 @@ use regions::roles::Role;
 use std::collections::BTreeSet;
 use threat::{Text, Timestamp};
 
-/// A secret that was made, which is told once, and what makes it count.
+/// A newly generated secret, shown only once, with the command that activates it.
 pub struct Made {
-    /// The secret.
     pub secret: String,
-    /// How it is named from then on.
     pub id: PassId,
-    /// When it ends.
+    /// The expiry time.
     pub until: Timestamp,
-    /// Makes it count.
+    /// The command that stores the token in the control log.
     pub command: Command,
 }
 
-/// Makes a secret for somebody, which holds for so many seconds.
+/// Generates an access token for `name` that is valid for `seconds`.
 pub fn pass(kind: Kind, name: &str, role: Role, by: &str, seconds: f64) -> Made {
     let begins = match kind {
         Kind::Link => "wfl_",
@@ -38,7 +36,7 @@ pub fn pass(kind: Kind, name: &str, role: Role, by: &str, seconds: f64) -> Made 
 }
 
 impl Made {
-    /// The same for changes in some regions alone, if there are some.
+    /// Limits the token's writes to `regions`. An empty list leaves it unrestricted.
     #[must_use]
     pub fn within(self, regions: &[String]) -> Self {
         let command = match self.command {
@@ -51,15 +49,15 @@ impl Made {
     }
 }
 
-/// Names of regions as they are agreed on.
+/// Converts region names to the set that the control log stores.
 pub fn set(regions: &[String]) -> BTreeSet<Text> {
     regions.iter().map(|region| region.as_str().into()).collect()
 }
 
-/// The link or key whose id begins so.
+/// Finds the link or API key whose ID starts with `prefix`.
 ///
 /// # Errors
-/// [`Error::Unknown`], [`Error::Ambiguous`].
+/// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches.
 pub fn find_pass(access: &Access, prefix: &str) -> Result<(PassId, Pass), Error> {
     let all = access.passes().iter().filter(|(_, pass)| pass.kind != Kind::Session);
     let mut found: Vec<_> = all.filter(|(id, _)| id.to_string().starts_with(prefix)).collect();
@@ -80,10 +78,10 @@ pub fn find_pass(access: &Access, prefix: &str) -> Result<(PassId, Pass), Error>
 }
 
 impl Cluster {
-    /// Who may sign in, without their passwords.
+    /// Returns all users and access tokens, without password hashes.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the leader cannot be reached or rejects the request.
     pub async fn access(&self) -> Result<Access, Error> {
         match self.leader(&ControlRequest::Access).await? {
             ControlResponse::Access(access) => Ok(*access),
@@ -91,25 +89,24 @@ impl Cluster {
         }
     }
 
-    /// The regions that some of them are limited to.
+    /// Returns the region scopes of users and API keys.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the leader cannot be reached.
     pub async fn reach(&self) -> Result<Reach, Error> {
         match self.leader(&ControlRequest::Reach).await {
             Ok(ControlResponse::Reach(reach)) => Ok(*reach),
             Ok(other) => unexpected(&other),
-            // A node of an earlier release limits nobody, and does not know what is asked.
+            // An older release does not know this request, and has no region scopes.
             Err(Error::Declined(_)) => Ok(Reach::default()),
             Err(error) => Err(error),
         }
     }
 
-    /// Makes a link or a key, for changes in some regions alone if there are some; gives its
-    /// secret.
+    /// Creates and commits a sign-in link or API key, limited to `regions` if any are given.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`ClusterClient::propose`].
     pub async fn admit(
         &self,
         kind: Kind,
@@ -123,20 +120,21 @@ impl Cluster {
         Ok(made)
     }
 
-    /// Ends the link or key whose id begins so.
+    /// Revokes the link or API key whose ID starts with `prefix`.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails unless exactly one token matches, or if the change cannot be committed.
     pub async fn revoke(&self, prefix: &str) -> Result<(PassId, Pass), Error> {
         let found = find_pass(&self.access().await?, prefix)?;
         self.propose(Command::EndPass(found.0)).await?;
         Ok(found)
     }
 
-    /// Locks a person out, or lets them in again.
+    /// Disables or re-enables a user.
     ///
     /// # Errors
-    /// [`Error::Unknown`]; any [`Error`].
+    /// Returns [`Error::Unknown`] if there is no such user. Also fails if the change cannot be
+    /// committed.
     pub async fn lock(&self, name: &str, locked: bool) -> Result<Outcome, Error> {
         let access = self.access().await?;
         let Some(person) = access.people().get(name) else {
@@ -147,11 +145,11 @@ impl Cluster {
         self.propose(Command::PutPerson { name: name.into(), role, locked, now }).await
     }
 
-    /// The entries of the audit log after the first so many, as far as the control log has them,
-    /// with the number of the first and the hash before it.
+    /// Returns the audit entries after number `after` that the control log still retains, and the
+    /// hash that precedes them.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the leader cannot be reached or rejects the request.
     pub async fn audit(&self, after: u64) -> Result<(audit::Link, Vec<Noted>), Error> {
         match self.leader(&ControlRequest::Audit { after }).await? {
             ControlResponse::Audit(before, entries) => Ok((before, entries)),
@@ -160,5 +158,5 @@ impl Cluster {
     }
 }
 
-/// An entry of the audit log with its number and its hash.
+/// An audit entry with its number and hash.
 pub type Noted = (u64, audit::Entry, audit::Link);

@@ -1,9 +1,9 @@
-//! The steward of a node knows its actors, and through the stewards of the others those of the
-//! whole cluster: any node answers for all.
+//! Actor administration: inspects and controls this node's actors, and queries its peers so that
+//! any node can report on the whole cluster.
 //!
-//! What is asked travels on the control lane, whose other side is known by its certificate: members
-//! and operators are answered, and nobody else. Looking at actors sends them nothing, so that one
-//! that hangs is shown like all others.
+//! Requests use the control lane, where the peer is authenticated by its certificate, so only
+//! members and operators are served. Inspection sends no messages to actors, so a hung actor is
+//! listed like any other.
 
 pub mod message;
 
@@ -26,23 +26,23 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// How long another node may take to answer: a handshake over the widest link, and less than
-/// whoever asks waits.
+/// The time allowed for a peer to respond: enough for a handshake over the slowest link, but less
+/// than the original caller waits.
 const ASK_TIME: Duration = Duration::from_millis(1_500);
 
-/// Time over which rates are taken: long enough for an actor that hears something each second.
+/// The window for mailbox rates: long enough for an actor that gets one message per second.
 const RATES_OVER: Duration = Duration::from_secs(5);
 
-/// Actors of a node that are told: a node with the most shards has a third of them.
+/// The most actors reported per node. A node with the maximum number of shards has a third of this.
 const ACTORS: usize = 512;
 
-/// Bytes of all states that a node tells; that of one actor takes some hundreds.
+/// The total size of the actor states that one node reports. One state takes a few hundred bytes.
 const STATE_BYTES: usize = 128 << 10;
 
-/// Bytes that nodes tell in one answer; the fabric carries four MiB.
+/// The size limit for one response. The transport allows 4 MiB.
 const ANSWER_BYTES: usize = 3 << 20;
 
-/// Answers for the actors of a node once it has begun.
+/// Serves actor requests for a node, once initialized.
 #[derive(Default)]
 pub struct Steward {
     node: OnceLock<Node>,
@@ -50,7 +50,7 @@ pub struct Steward {
     rates: Mutex<BTreeMap<String, Rate>>,
 }
 
-/// The node, and its way to others.
+/// The node's identity and its handles to the cluster.
 struct Node {
     me: Me,
     view: View,
@@ -58,7 +58,7 @@ struct Node {
     health: Arc<Health>,
 }
 
-/// What an actor did up to the last look, and between the last two.
+/// An actor's totals at the last sample, and its rates between the last two samples.
 #[derive(Clone, Copy, Debug, Default)]
 struct Rate {
     handled: u64,
@@ -68,19 +68,19 @@ struct Rate {
 }
 
 impl Steward {
-    /// Begins to answer for a node.
+    /// Supplies the node's context. Requests are refused until this is called.
     pub fn begin(&self, me: Me, view: View, fabric: Arc<Fabric>, health: Arc<Health>) {
-        // It begins once.
+        // Only the first call has an effect.
         let _ = self.node.set(Node { me, view, fabric, health });
     }
 
-    /// Looks after the actors among which it is started.
+    /// Returns a service that samples the mailbox rates of the tree it runs in.
     pub fn service(self: &Arc<Self>) -> Service {
         let steward = Arc::clone(self);
         Service::new("steward", move |place| {
             let (steward, context) = (Arc::clone(&steward), place.context.clone());
             Box::pin(async move {
-                // All of its incarnations are in the same tree.
+                // Every incarnation runs in the same tree, so the first value stays valid.
                 let _ = steward.watched.set((context.directory.clone(), context.clock));
                 loop {
                     steward.measure(&context.directory);
@@ -91,7 +91,7 @@ impl Steward {
     }
 
     fn rates(&self) -> MutexGuard<'_, BTreeMap<String, Rate>> {
-        // It is whole after each change.
+        // The map is consistent after every change, so poisoning can be ignored.
         self.rates.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
@@ -110,7 +110,7 @@ impl Steward {
         }
     }
 
-    /// What is answered, however it is asked.
+    /// Handles a request, independently of how it arrived.
     pub async fn answer_to(&self, request: StewardRequest) -> StewardResponse {
         let Some(node) = self.node.get() else {
             return StewardResponse::Refused("this node is starting; ask again".into());
@@ -140,7 +140,7 @@ impl Steward {
         Ok(all.map(|listing| view(listing, &rates, now, &mut left)).collect())
     }
 
-    /// Does something with an actor here.
+    /// Executes a command on a local actor.
     fn act(&self, path: &str, act: Act) -> Result<(), String> {
         let (directory, _) = self.watched.get().ok_or("its actors are starting")?;
         tracing::warn!(path, ?act, "somebody asked for it");
@@ -211,7 +211,7 @@ impl Steward {
             });
         }
         let mut left = ANSWER_BYTES;
-        // One whose task panicked would be missing, which is seen.
+        // If a task panics, its node is visibly missing from the response.
         while let Some(told) = asked.join_next().await {
             let Ok((id, mut node)) = told else { continue };
             match left.checked_sub(encode(&node).map_or(0, |bytes| bytes.len())) {
@@ -224,7 +224,7 @@ impl Steward {
     }
 }
 
-/// An actor with its state, while that fits into what is `left`.
+/// Builds an actor's view, including its state if that fits into `budget` bytes.
 fn view(
     listing: Listing,
     rates: &BTreeMap<String, Rate>,
@@ -245,7 +245,7 @@ fn view(
         ms_ago: ms(now.saturating_sub(failure.at)),
         reason: failure.reason.to_string(),
     });
-    // What a supervisor says of itself is what is shown of its children.
+    // A supervisor's state only repeats the listings of its children.
     let observation = listing.observation.filter(|_| *left > 0 && !listing.supervisor);
     let state = observation.as_ref().and_then(|o| serde_json::to_string(&*o.value).ok());
     let state = state.filter(|state| state.len() <= *left);

@@ -1,4 +1,4 @@
-//! The actors within nodes.
+//! Operations to inspect and control the actors on nodes.
 
 use super::{Cluster, Error};
 use crate::actor_admin::message::{Act, NodeActors, StewardRequest};
@@ -6,14 +6,14 @@ use crate::actor_admin::{Steward, ask};
 use cluster::rpc;
 use std::time::Duration;
 
-/// How long the node that is asked may take: it waits for the others.
+/// Allows for the contacted node's own wait for its peers.
 const TIME: Duration = Duration::from_secs(4);
 
 impl Cluster {
-    /// Does something with an actor of the node of this name.
+    /// Sends a command to the actor at `path` on the named node.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Unknown`], [`Error::Declined`].
+    /// Returns [`Error::Unreachable`], [`Error::Unknown`] or [`Error::Declined`].
     pub async fn act(&self, node: &str, path: &str, act: Act) -> Result<(), Error> {
         let node = self.node(Some(node)).await?;
         let request = StewardRequest::Act { path: path.to_owned(), act };
@@ -27,11 +27,11 @@ impl Cluster {
         }
     }
 
-    /// The actors of all nodes, or of the one of this name, as any node knows; with `states`, also
-    /// what each shows of its state.
+    /// Lists the actors of the named node, or of all nodes. With `states`, includes each actor's
+    /// reported state.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Declined`].
+    /// Returns [`Error::Unreachable`] or [`Error::Declined`].
     pub async fn actors(&self, node: Option<&str>, states: bool) -> Result<Vec<NodeActors>, Error> {
         let any = self.node(None).await?;
         let request = StewardRequest::Everywhere { node: node.map(str::to_owned), states };

@@ -1,4 +1,4 @@
-//! Where the API listens, how it is secured, and whose word counts about who somebody is.
+//! API configuration: listen address, TLS and OIDC.
 
 use host::http::is_safe;
 use host::timezone::Timezone;
@@ -8,65 +8,63 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 
-/// What stands in the place of an address when there is to be no API.
+/// The `listen` value that disables the API.
 pub const OFF: &str = "off";
 
-/// From the port where a node listens for others to that of its API, so that nodes of one machine
-/// do not get in each other's way.
+/// The default offset from a node's peer port to its API port, so that nodes on one machine do not
+/// collide.
 const FROM_NODE: u16 = 500;
 
-/// `[api]` of a node's configuration.
+/// The `[api]` section of a node's configuration.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
-    /// An address and a port, or [`OFF`]. Without it, this machine alone is answered, on the port
-    /// that is 500 above the one where the node listens for others.
+    /// An address and port, or [`OFF`]. Defaults to loopback, on the node's peer port plus 500.
     pub listen: Option<String>,
-    /// Certificates of the server, PEM, its own first. Others than this machine are answered by TLS
-    /// alone.
+    /// The server's PEM certificate chain, leaf first. Required for any address other than
+    /// loopback.
     pub certificate: Option<PathBuf>,
-    /// The key of the certificate, PEM.
+    /// The certificate's PEM private key.
     pub key: Option<PathBuf>,
-    /// Who else tells who somebody is.
+    /// An optional OIDC identity provider.
     pub openid: Option<OpenId>,
-    /// For each API key by name, the zone of log timestamps that name none; UTC by default.
+    /// The time zone for log timestamps without one, by API key name. Defaults to UTC.
     pub timezones: BTreeMap<String, Timezone>,
 }
 
-/// `[api.openid]`: an issuer that is believed about people and programs.
+/// The `[api.openid]` section: an issuer trusted to authenticate users and API clients.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OpenId {
-    /// Its address, as it stands in what it signs.
+    /// The issuer URL, exactly as it appears in the `iss` claim.
     pub issuer: String,
-    /// What access tokens for this API have as `aud`. Without it, none are taken.
+    /// The required `aud` of access tokens. If unset, access tokens are rejected.
     pub audience: Option<String>,
-    /// How the issuer calls this API, where people sign in through it. Without it, they do not.
+    /// The OAuth client ID for browser sign-in. If unset, OIDC sign-in is disabled.
     pub client_id: Option<String>,
-    /// A file with the secret that the issuer knows the API by, if there is one.
+    /// A file that holds the OAuth client secret, if there is one.
     pub client_secret: Option<PathBuf>,
-    /// What is asked of the issuer about people, beside who they are.
+    /// The scopes to request in addition to `openid`.
     #[serde(default = "usual_scopes")]
     pub scopes: String,
-    /// Where browsers find this API, if it is not what they call it, as behind a proxy that speaks
-    /// TLS.
+    /// The API's external URL, if it cannot be derived from the request, as behind a
+    /// TLS-terminating proxy.
     pub url: Option<String>,
-    /// The claim that names somebody's groups, or a JSON pointer such as `/realm_access/roles`.
+    /// The claim that lists a user's groups, or a JSON pointer such as `/realm_access/roles`.
     #[serde(default = "usual_claim")]
     pub claim: String,
-    /// What groups may do. Of several groups of somebody, the first that stands here counts.
+    /// The mapping from groups to roles. The first matching entry applies.
     pub groups: Vec<Group>,
 }
 
-/// What those of a group may do.
+/// The access granted to the members of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Group {
-    /// Its name, as the issuer has it.
+    /// The group's name at the issuer.
     pub name: String,
-    /// The role.
     pub role: Role,
-    /// The regions in which they may change something; none for all.
+    /// The regions in which members may make changes. Empty means all.
     #[serde(default)]
     pub regions: Vec<String>,
 }
@@ -80,10 +78,10 @@ fn usual_scopes() -> String {
 }
 
 impl OpenId {
-    /// Checks what can be checked without asking the issuer.
+    /// Validates the configuration without contacting the issuer.
     ///
     /// # Errors
-    /// What is wrong, and what to do.
+    /// Returns a message that describes the problem and its fix.
     pub fn check(&self) -> Result<(), String> {
         if !is_safe(&self.issuer) {
             let issuer = &self.issuer;
@@ -93,7 +91,7 @@ impl OpenId {
             return Err("give `audience` to take access tokens, `client_id` for people".into());
         }
         if self.audience == self.client_id {
-            // What tells a browser who somebody is would open the API to whoever it is shown to.
+            // Otherwise an ID token would also be accepted as an access token.
             return Err("`audience` and `client_id` have to differ".into());
         }
         if self.url.as_ref().is_some_and(|url| !is_safe(url)) {
@@ -109,10 +107,11 @@ impl OpenId {
 }
 
 impl Settings {
-    /// Where to listen for a node that listens for others at `node`; nowhere if it is off.
+    /// Returns the API's listen address for a node whose peer address is `node`, or `None` if the
+    /// API is disabled.
     ///
     /// # Errors
-    /// What is wrong with the settings, and what to do.
+    /// Returns a message that describes the problem and its fix.
     pub fn address(&self, node: &str) -> Result<Option<SocketAddr>, String> {
         if self.certificate.is_some() != self.key.is_some() {
             return Err("a certificate and its key belong together: give both or none".into());

@@ -1,4 +1,5 @@
-//! Requests to the nodes of a cluster: to the first that answers, to the leader, or to all.
+//! The cluster client. It sends requests to the first reachable node, to the leader, or to all
+//! members.
 
 use super::{Error, Outcome};
 use crate::adapters::cluster_files;
@@ -15,57 +16,55 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 
-/// How long a node may take to answer before it counts as unreachable.
+/// A node that takes longer than this to respond counts as unreachable.
 pub(super) const NODE_TIME: Duration = Duration::from_secs(2);
 
-/// How long a change may take: an election, and a new voter that has to catch up.
+/// Long enough for an election and for a new voter to catch up.
 pub(super) const CHANGE_TIME: Duration = Duration::from_secs(15);
 
-/// How often a command is tried if no answer comes.
+/// The number of attempts for a command that gets no response.
 const TRIES: usize = 3;
 
-/// What each member answered, by name.
+/// Each member's result, by name.
 pub type Answers<T> = BTreeMap<String, Result<T, Error>>;
 
-/// A cluster as somebody with a certificate reaches it.
+/// A client for a cluster, authenticated by a certificate.
 #[derive(Clone)]
 pub struct Cluster {
     pub fabric: Arc<Fabric>,
     pub(super) nodes: Vec<String>,
 }
 
-/// One node of a cluster, for requests.
+/// A client for one node of a cluster.
 pub struct Node {
-    /// The way to it.
     pub fabric: Arc<Fabric>,
-    /// Where it listens.
     pub address: String,
 }
 
 impl Cluster {
-    /// By the file with some of its nodes and the operator's certificate.
+    /// Creates a client from an operator's configuration file, which names seed nodes and a
+    /// certificate.
     ///
     /// # Errors
-    /// [`Error::Files`].
+    /// Returns [`Error::Files`] if the configuration or certificate cannot be loaded.
     pub fn open(config: &Path) -> Result<Self, Error> {
         let (fabric, nodes) = operator(config)?;
         Ok(Self { fabric: Arc::new(fabric), nodes })
     }
 
-    /// By the way to its nodes, and the addresses of some.
+    /// Creates a client from a transport and the addresses of seed nodes.
     pub const fn of(fabric: Arc<Fabric>, nodes: Vec<String>) -> Self {
         Self { fabric, nodes }
     }
 
-    /// The way to its nodes.
     pub const fn fabric(&self) -> &Arc<Fabric> {
         &self.fabric
     }
 
-    /// The first node that answers: its address, and how it is.
+    /// Returns the address and status of the first reachable seed node.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if none responds.
     pub async fn first(&self) -> Result<(String, NodeStatus), Error> {
         let mut why = Vec::new();
         for address in &self.nodes {
@@ -77,10 +76,10 @@ impl Cluster {
         Err(Error::NoAnswer(why))
     }
 
-    /// The node of this name, or the first that answers.
+    /// Returns a client for the named node, or for the first reachable one.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Unknown`].
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn node(&self, name: Option<&str>) -> Result<Node, Error> {
         let (first, status) = self.first().await?;
         let address = match name {
@@ -90,18 +89,18 @@ impl Cluster {
         Ok(Node { fabric: Arc::clone(&self.fabric), address })
     }
 
-    /// Where logs can be sent: the node that is named, by its name or its address, then all others;
-    /// and the names of all nodes by id.
+    /// Returns the addresses to send logs to, starting with `to` (a node name or address), and the
+    /// names of all nodes by ID.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Unknown`].
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn entrances(
         &self,
         to: Option<&str>,
     ) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
         let address = to.filter(|to| to.contains(':'));
         let known = match (self.first().await, address) {
-            // The one that was named may be the only one that is there.
+            // The given address may be the only reachable node.
             (Err(Error::NoAnswer(_)), Some(to)) => {
                 let nodes = vec![to.to_owned()];
                 Self { fabric: Arc::clone(&self.fabric), nodes }.first().await?
@@ -122,7 +121,7 @@ impl Cluster {
         Ok((nodes, names))
     }
 
-    /// Asks all members at once, of whom the first node that answers knows.
+    /// Runs `request` concurrently against all members known to the first reachable node.
     pub(super) async fn each<T, F>(
         &self,
         ask: impl Fn(Arc<Fabric>, String) -> F,
@@ -151,11 +150,11 @@ impl Cluster {
         asking.join_all().await.into_iter().collect()
     }
 
-    /// How each member is, with the digests of their control logs; and the node that was asked, if
-    /// it is no member yet.
+    /// Returns each member's status, including its control log digest. Also includes the contacted
+    /// node if it is not a member yet.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no seed node responds.
     pub async fn statuses(&self) -> Result<Answers<NodeStatus>, Error> {
         let (_, first) = self.first().await?;
         let ask = |fabric: Arc<Fabric>, address: String| async move {
@@ -166,22 +165,23 @@ impl Cluster {
         Ok(answers)
     }
 
-    /// Asks the leader.
+    /// Sends a request to the leader.
     pub(super) async fn leader(&self, request: &ControlRequest) -> Result<ControlResponse, Error> {
         leader(&self.fabric, &self.nodes, request).await
     }
 
-    /// Commits a command to the control log, through whichever node answers. It is applied once,
-    /// however often it is repeated after lost answers.
+    /// Commits a command to the control log through any reachable node. The command is applied at
+    /// most once, even if it is retried after a lost response.
     ///
     /// # Errors
-    /// [`Error::Refused`], [`Error::Declined`], [`Error::OutcomeUnknown`], [`Error::NoAnswer`].
+    /// Returns [`Error::Refused`], [`Error::Declined`], [`Error::OutcomeUnknown`] or
+    /// [`Error::Unreachable`].
     pub async fn propose(&self, command: Command) -> Result<Outcome, Error> {
         propose(&self.fabric, &self.nodes, command).await
     }
 }
 
-/// [`Cluster::propose`] through some of its nodes.
+/// Implements [`ClusterClient::propose`] for the given nodes.
 pub(super) async fn propose(
     fabric: &Fabric,
     nodes: &[String],
@@ -201,7 +201,7 @@ pub(super) async fn propose(
         let mut why = String::new();
         for _ in 0..TRIES {
             match ask(fabric, address, &request, CHANGE_TIME).await {
-                // The log no longer knows what became of an earlier try.
+                // The log has forgotten the outcome of an earlier attempt.
                 Ok(ControlResponse::Reply(Reply::Refused(
                     Refusal::Forgotten { .. } | Refusal::ForgottenClient(_),
                 ))) if !why.is_empty() => break,
@@ -210,7 +210,7 @@ pub(super) async fn propose(
                 }
                 Ok(ControlResponse::Reply(Reply::Unchanged)) => return Ok(Outcome::Unchanged),
                 Ok(ControlResponse::Reply(_)) => return Ok(Outcome::Applied),
-                // A refusal before the log says nothing about an earlier try.
+                // A rejection before the log is conclusive only on the first attempt.
                 Err(Error::Declined(reason)) if why.is_empty() => {
                     return Err(Error::Declined(reason));
                 }
@@ -224,7 +224,7 @@ pub(super) async fn propose(
     Err(Error::NoAnswer(unreachable))
 }
 
-/// Asks the leader, whom any of these nodes may know.
+/// Sends a request to the leader, which is discovered through `nodes`.
 pub(super) async fn leader(
     fabric: &Fabric,
     nodes: &[String],
@@ -233,7 +233,7 @@ pub(super) async fn leader(
     answered(control::ask_leader(fabric, nodes, request, CHANGE_TIME).await?)
 }
 
-/// Asks one node.
+/// Sends a request to one node.
 pub(super) async fn ask(
     fabric: &Fabric,
     address: &str,
@@ -251,7 +251,7 @@ fn answered(response: ControlResponse) -> Result<ControlResponse, Error> {
     }
 }
 
-/// An answer that does not fit the request.
+/// Returns the error for a response that does not match its request.
 pub(super) fn unexpected<T>(response: &impl Debug) -> Result<T, Error> {
     Err(Error::Unexpected(format!("unexpected answer: {response:?}")))
 }
@@ -267,7 +267,7 @@ pub(super) async fn status(
     }
 }
 
-/// The member of a name, as a node has it.
+/// Looks up a member by name in a node's status.
 pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a MemberView, Error> {
     let found = status.members.values().find(|m| m.name == name);
     found.ok_or_else(|| Error::Unknown {
@@ -277,10 +277,10 @@ pub(super) fn member<'a>(status: &'a NodeStatus, name: &str) -> Result<&'a Membe
     })
 }
 
-/// An operator's way to ask the nodes of its configuration, and their addresses.
+/// Returns an operator's transport and the node addresses from its configuration.
 ///
 /// # Errors
-/// When the configuration or a certificate cannot be read.
+/// Fails if the configuration or a certificate cannot be read.
 pub fn operator(config: &Path) -> Result<(Fabric, Vec<String>), cluster_files::Error> {
     let OperatorConfig { nodes, tls } = cluster_files::operator_config(config)?;
     let credentials = cluster_files::credentials(&tls)?;

@@ -1,4 +1,4 @@
-//! Rollout of bundles of models, from a file to all nodes in steps.
+//! Staged rollout of model bundles, from a file to all nodes.
 
 use super::{Answers, Cluster, Error, Outcome};
 use cluster::fabric::Fabric;
@@ -10,24 +10,24 @@ use regions::control_log::Command;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// A step of a bundle's rollout.
+/// A step in a bundle's rollout.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BundleStep {
-    /// Nodes judge a sample with it, without effect.
+    /// Nodes score a sample of events with the bundle, without acting on the results.
     Shadow,
-    /// One region uses it.
+    /// One region uses the bundle.
     Canary(String),
-    /// All regions use it.
+    /// All regions use the bundle.
     Activate,
-    /// It is rolled back.
+    /// The bundle is withdrawn.
     Rollback,
 }
 
-/// What each member knows, holds and uses of bundles and playbooks.
+/// The state of bundles and playbooks on every member.
 pub struct Rollouts {
-    /// By name.
+    /// Each member's status, by name.
     pub nodes: Answers<Standing>,
-    /// What the node knows that has applied most.
+    /// The status of the member with the highest applied index.
     pub known: Standing,
 }
 
@@ -40,10 +40,10 @@ impl Rollouts {
         })
     }
 
-    /// What a step of a bundle does, in words.
+    /// Describes the effect of a rollout step.
     ///
     /// # Errors
-    /// [`Error::Unknown`].
+    /// Returns [`Error::Unknown`] if the bundle or the canary region does not exist.
     pub fn plan(&self, version: u64, step: &BundleStep) -> Result<String, Error> {
         let bundle = self.bundle(version)?;
         let there = || self.nodes.values().flatten();
@@ -56,7 +56,7 @@ impl Rollouts {
             ),
             BundleStep::Canary(region) => {
                 let nodes = there().filter(|s| s.region == *region);
-                // One that does not answer may be of that region.
+                // An unreachable node might belong to that region.
                 if nodes.clone().next().is_none() && self.nodes.values().all(Result::is_ok) {
                     let known: BTreeSet<String> = there().map(|s| s.region.clone()).collect();
                     let (name, known) = (region.clone(), known.into_iter().collect());
@@ -90,10 +90,10 @@ fn named(version: Option<u64>) -> String {
 }
 
 impl Cluster {
-    /// What all members know, hold and use of bundles and playbooks.
+    /// Returns the state of bundles and playbooks on every member.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn rollouts(&self) -> Result<Rollouts, Error> {
         let ask = |fabric: Arc<Fabric>, address: String| async move {
             Ok(asking::standing(&fabric, &address).await?)
@@ -109,10 +109,11 @@ impl Cluster {
         }
     }
 
-    /// What registering a bundle would do. It is tested here as a node would.
+    /// Describes the effect of registering a bundle, after running its self-test locally as a node
+    /// would.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it does not pass, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if the self-test fails, or [`Error::Unreachable`].
     pub async fn plan_bundle(&self, bytes: &[u8], auto: bool) -> Result<String, Error> {
         let tested = Bundle::decode(bytes).and_then(|bundle| bundle.self_test());
         tested.map_err(|error| Error::Declined(format!("it does not pass its test: {error}")))?;
@@ -130,11 +131,12 @@ impl Cluster {
         })
     }
 
-    /// Uploads a bundle to the first node that accepts it, which tests and registers it; returns
-    /// its version. With `auto` the rollout continues automatically, as far as the evidence allows.
+    /// Uploads a bundle to the first node that accepts it, which tests and registers it, and
+    /// returns its version. With `auto`, the rollout continues automatically as far as the evidence
+    /// allows.
     ///
     /// # Errors
-    /// [`Error::Declined`], [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn register_bundle(&self, bytes: &[u8], auto: bool) -> Result<u64, Error> {
         self.hand(|address| {
             Box::pin(async move { asking::register(&self.fabric, &address, bytes, auto).await })
@@ -142,10 +144,10 @@ impl Cluster {
         .await
     }
 
-    /// The bytes of a bundle, for who may change bundles.
+    /// Downloads a bundle. Requires permission to change bundles.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::Declined`], [`Error::NoAnswer`].
+    /// Returns [`Error::Unknown`], [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn bundle(&self, version: u64) -> Result<Vec<u8>, Error> {
         let hash = blake3::Hash::from_hex(&self.rollouts().await?.bundle(version)?.hash);
         let hash = hash.map_err(|error| Error::Declined(error.to_string()))?.into();
@@ -155,7 +157,7 @@ impl Cluster {
         .await
     }
 
-    /// Uploads something to the first node that answers.
+    /// Runs `request` against each seed node in turn until one responds.
     pub(super) async fn hand<'a, T>(
         &'a self,
         hand: impl Fn(String) -> BoxFuture<'a, Result<T, rpc::Error>>,
@@ -170,7 +172,7 @@ impl Cluster {
         Err(Error::NoAnswer(why))
     }
 
-    /// Sends a change as [`Self::hand`] does. Once an answer is lost, any later failure is an
+    /// Sends a change as [`Self::try_nodes`] does. Once a response is lost, any later failure is an
     /// unknown outcome: the next node may refuse the change because the first one applied it.
     pub(super) async fn submit<'a, T>(
         &'a self,
@@ -197,11 +199,11 @@ impl Cluster {
         Err(lost.map_or(Error::NoAnswer(unreachable), Error::OutcomeUnknown))
     }
 
-    /// Takes a bundle a step further, or back, if the bundle that all regions use is still the one
-    /// that was `known`. `why` is kept for those who read it later.
+    /// Promotes or rolls back a bundle. Activation and rollback succeed only if the active bundle
+    /// has not changed since `observed`. `reason` is stored in the bundle's history.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn step_bundle(
         &self,
         version: u64,
@@ -225,7 +227,7 @@ impl Cluster {
     /// Deletes a bundle that is not in use.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn retire_bundle(&self, version: u64) -> Result<Outcome, Error> {
         self.propose(Command::RetireBundle { version }).await
     }

@@ -1,4 +1,4 @@
-//! The configuration of a node and of an operator, as TOML.
+//! The TOML configuration of nodes and operators.
 
 use crate::api_config::Settings;
 use cluster::consensus::Profile;
@@ -13,99 +13,91 @@ use serde::{Deserialize, Serialize};
 use std::path::PathBuf;
 use std::time::Duration;
 
-/// The longest round trip that can be played, in milliseconds: what a satellite takes.
+/// The longest simulated round trip, in milliseconds: that of a satellite link.
 const WAN_MS: u64 = 1_000;
 
-/// Seconds of a day.
 const DAY: u64 = 24 * 3_600;
 
-/// The longest time for which closed threats are kept, in days: ten years, which auditors ask for.
+/// The longest retention of closed findings, in days: ten years, as auditors require.
 const RETENTION_DAYS: u32 = 3_660;
 
-/// What a node is told.
+/// The configuration of a node.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct NodeConfig {
-    /// The cluster's name: in lower case, as in certificates.
+    /// The cluster name, in lower case as in certificates.
     pub cluster: String,
-    /// The node's region.
     pub region: String,
     /// The node's name, unique in the cluster.
     pub name: String,
-    /// Where it listens, `host:port`.
+    /// The listen address, `host:port`.
     pub listen: String,
-    /// Where others reach it, if it is not where it listens.
+    /// The address that peers connect to, if it differs from `listen`.
     pub advertise: Option<String>,
-    /// The folder of its state.
+    /// The data directory.
     pub data: PathBuf,
-    /// Nodes that know the cluster. The one that founds it has some, too: after the loss of its
-    /// disk it joins anew through them.
+    /// The addresses of other members. The bootstrap node needs them too, to rejoin after losing
+    /// its disk.
     #[serde(default)]
     pub seeds: Vec<String>,
-    /// Whether it votes; three or five nodes of a cluster do, in different regions.
+    /// Whether the node is a Raft voter. A cluster has three or five, in different regions.
     #[serde(default)]
     pub votes: bool,
-    /// Timeouts of consensus, the same on all nodes: `lan`, `wan80` or `wan150`, by the round trip
-    /// between the voters that are farthest apart.
+    /// The consensus timeout profile, the same on all nodes: `lan`, `wan80` or `wan150`, by the
+    /// longest round trip between voters.
     #[serde(default = "lan")]
     pub profile: String,
     /// Makes the node advertise a lower feature level than its release has, which keeps the
     /// cluster's level from rising.
     pub feature_level: Option<Level>,
-    /// Its certificate.
     pub tls: Tls,
-    /// Plays a round trip to other regions of so many milliseconds, to try several datacenters on
-    /// one machine.
+    /// The simulated round trip to other regions in milliseconds, for testing several datacenters
+    /// on one machine.
     #[serde(default)]
     pub wan_ms: u64,
-    /// How it judges events.
     #[serde(default)]
     pub detection: Detection,
-    /// What it keeps of threats.
     #[serde(default)]
     pub threats: Threats,
-    /// Logs that it follows by itself.
+    /// Local logs that the node follows.
     #[serde(default)]
     pub logs: Vec<Logs>,
-    /// Where it takes syslog over TCP.
     #[serde(default)]
     pub syslog: Vec<syslog::Settings>,
-    /// Streams of NATS that it reads.
     #[serde(default)]
     pub nats: Vec<nats::Settings>,
-    /// Where it sends traces, if anywhere.
+    /// The trace exporter, if any.
     pub traces: Option<traces::Settings>,
-    /// The HTTP API.
     #[serde(default)]
     pub api: Settings,
 }
 
-/// Logs that a node hands to its cluster.
+/// A `[[logs]]` entry: logs that a node ships to its cluster.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Logs {
-    /// A file, or a folder of files.
+    /// A file or directory.
     pub path: PathBuf,
-    /// The zone of timestamps that name none; UTC by default.
+    /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
 }
 
-/// How a node judges events.
+/// The `[detection]` section.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Detection {
-    /// How many false verdicts are accepted, as `detect --budget` takes it.
+    /// The accepted false positive rate, in the syntax of `detect --budget`.
     pub budget: Budget,
-    /// Sigma rules beside the shipped ones: files or folders.
+    /// Files or directories of Sigma rules, in addition to the built-in ones.
     pub rules: Vec<PathBuf>,
-    /// Lists of indicators, beside those in its folder of state: files or folders.
+    /// Files or directories of indicators, in addition to those in the data directory.
     pub indicators: Vec<PathBuf>,
-    /// Where findings are appended, as OCSF.
+    /// The file to which findings are appended as OCSF.
     pub output: Option<PathBuf>,
-    /// Threads' worth of entities; 0 for one a processor.
+    /// The number of detection shards; 0 means one per CPU.
     pub shards: usize,
-    /// Seed of training.
+    /// The random seed for training.
     pub seed: u64,
 }
 
@@ -122,11 +114,11 @@ impl Default for Detection {
     }
 }
 
-/// What a node keeps of the threats that all share.
+/// The `[threats]` section, which configures the replicated findings.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Threats {
-    /// Days for which closed threats are kept; what the node that leads says counts.
+    /// The days for which closed findings are retained. The leader's value applies.
     pub retention_days: u32,
 }
 
@@ -136,42 +128,39 @@ impl Default for Threats {
     }
 }
 
-/// Files of certificates, PEM.
+/// The `[tls]` section: paths of PEM files.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Tls {
-    /// The authorities to believe.
+    /// The trusted CA certificates.
     pub authorities: PathBuf,
-    /// What this side shows.
+    /// This party's certificate.
     pub certificate: PathBuf,
-    /// Its private key.
+    /// The certificate's private key.
     pub key: PathBuf,
-    /// Where `watchfire ca serve` renews the certificate of a node, `host:port`.
+    /// The `host:port` at which `watchfire ca serve` renews a node's certificate.
     pub renew: Option<String>,
 }
 
-/// What an operator's commands are told.
+/// The configuration of operator commands.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct OperatorConfig {
-    /// Nodes to ask, `host:port`.
+    /// The nodes to contact, as `host:port`.
     pub nodes: Vec<String>,
-    /// The operator's certificate.
     pub tls: Tls,
 }
 
-/// What is wrong with a configuration.
+/// An invalid configuration.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Not TOML, or a field that is not known, missing or of another type; with line and column.
+    /// A syntax error, or an unknown, missing or mistyped field, with line and column.
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
-    /// A value that cannot be.
+    /// A field has an invalid value.
     #[error("{field}: {reason}")]
     Value {
-        /// Which field.
         field: &'static str,
-        /// Why.
         reason: String,
     },
 }
@@ -181,10 +170,10 @@ fn lan() -> String {
 }
 
 impl NodeConfig {
-    /// Reads a configuration and checks its values.
+    /// Parses and validates a configuration.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the TOML or a value is invalid.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         let value = |field, reason: String| Error::Value { field, reason };
@@ -232,24 +221,25 @@ impl NodeConfig {
         Ok(config)
     }
 
-    /// Timeouts of consensus.
+    /// Returns the consensus timeouts, if the profile name is valid.
     pub fn profile(&self) -> Option<Profile> {
         Profile::named(&self.profile)
     }
 
-    /// The time for which closed threats are kept.
+    /// Returns the retention period of closed findings.
     pub fn retention(&self) -> Duration {
         Duration::from_secs(u64::from(self.threats.retention_days) * DAY)
     }
 
-    /// The time that is played one way to another region.
+    /// Returns the simulated one-way latency to other regions.
     pub const fn one_way(&self) -> Duration {
         Duration::from_micros(self.wan_ms * 500)
     }
 }
 
 impl OperatorConfig {
-    /// The text of such a file, with the certificate of `name` beside it.
+    /// Returns the text of a configuration file, with the credentials of `name` in the same
+    /// directory.
     pub fn text(nodes: &[String], name: &str) -> String {
         format!(
             "nodes = {nodes:?}  # some or all of the cluster\n\
@@ -261,10 +251,10 @@ impl OperatorConfig {
         )
     }
 
-    /// Reads a configuration and checks its values.
+    /// Parses and validates a configuration.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the TOML or a value is invalid.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let config: Self = toml::from_str(text)?;
         config.nodes.iter().try_for_each(|n| address("nodes", n))?;
@@ -279,7 +269,7 @@ impl OperatorConfig {
     }
 }
 
-/// Checks that it is `host:port`.
+/// Checks that `text` has the form `host:port`.
 pub(crate) fn address(field: &'static str, text: &str) -> Result<(), Error> {
     let port = text.rsplit_once(':').and_then(|(host, port)| {
         (!host.is_empty()).then_some(())?;
@@ -291,33 +281,29 @@ pub(crate) fn address(field: &'static str, text: &str) -> Result<(), Error> {
     }
 }
 
-/// A node's configuration with comments, as `watchfire up` and `config template` write it.
+/// The values for a commented [`NodeConfig`] file, as written by `watchfire up` and `config
+/// template`.
 #[derive(Clone, Debug, Serialize)]
 pub struct Template {
-    /// The cluster's name.
     pub cluster: String,
-    /// The node's region.
     pub region: String,
-    /// The node's name.
     pub name: String,
-    /// Where it listens.
     pub listen: String,
-    /// Where others reach it, if not there.
+    /// The address that peers connect to, if it differs from `listen`.
     pub advertise: Option<String>,
-    /// The folder of its state, seen from the configuration's.
+    /// The data directory, relative to the configuration file.
     pub data: PathBuf,
-    /// Nodes that know the cluster.
     pub seeds: Vec<String>,
-    /// Whether it votes.
     pub votes: bool,
-    /// Timeouts.
+    /// The consensus timeout profile.
     pub profile: String,
-    /// The round trip to play.
+    /// The simulated round trip, in milliseconds.
     pub wan_ms: u64,
 }
 
 impl Template {
-    /// The text of the file. Certificates lie beside it, under the node's name.
+    /// Returns the file's text. It expects the certificates in the same directory, named after the
+    /// node.
     pub fn text(&self) -> String {
         let Self { cluster, region, name, listen, data, seeds, votes, profile, .. } = self;
         let wan = match self.wan_ms {

@@ -1,4 +1,4 @@
-//! Rules and lists of indicators that all nodes of a cluster use.
+//! Distribution of rules and indicator lists to all nodes of a cluster.
 
 use super::asking::{NODE_TIME, unexpected};
 use super::{Answers, Cluster, Error, Outcome};
@@ -12,13 +12,12 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How often nodes are asked whether they use what they got, before those that do not are told.
+/// The number of polls before nodes that have not loaded the documents are reported.
 const ASKED: usize = 50;
 
-/// Pause between two times.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// Documents by name, as a node has them.
+/// A node's documents, by name.
 pub type Documents = BTreeMap<String, DocumentView>;
 
 async fn documents(fabric: &Fabric, address: &str) -> Result<Documents, rpc::Error> {
@@ -29,10 +28,10 @@ async fn documents(fabric: &Fabric, address: &str) -> Result<Documents, rpc::Err
 }
 
 impl Cluster {
-    /// The documents that all nodes got, as the first node that answers has them.
+    /// Lists the distributed documents, as seen by the first reachable node.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn documents(&self) -> Result<Documents, Error> {
         let ask = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move { documents(&self.fabric, &address).await })
@@ -40,10 +39,10 @@ impl Cluster {
         self.hand(ask).await
     }
 
-    /// What a document says.
+    /// Downloads a document's content.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`]; [`Error::Unexpected`] when it is damaged.
+    /// Returns [`Error::Unreachable`], or [`Error::Unexpected`] if the content is corrupt.
     pub async fn document(&self, view: &DocumentView) -> Result<Vec<u8>, Error> {
         let pull = |address: String| -> BoxFuture<'_, _> {
             Box::pin(async move { asking::pull(&self.fabric, &address, view.hash).await })
@@ -51,10 +50,11 @@ impl Cluster {
         unpack(&self.hand(pull).await?).map_err(|error| Error::Unexpected(error.to_string()))
     }
 
-    /// Gives a document to all nodes, if it is still of the version that the caller knows.
+    /// Distributes a document to all nodes, provided that its current version is
+    /// `expected_version`.
     ///
     /// # Errors
-    /// [`Error::Declined`], [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn give(&self, name: &str, known: Option<u64>, text: &[u8]) -> Result<(), Error> {
         let packed = &pack(text);
         let give = |address: String| -> BoxFuture<'_, _> {
@@ -65,20 +65,20 @@ impl Cluster {
         self.submit(give).await
     }
 
-    /// Takes a document away from all nodes.
+    /// Removes a document from all nodes.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn take_away(&self, name: &str, known: u64) -> Result<Outcome, Error> {
         let (name, by) = (name.into(), Default::default());
         self.propose(Command::PutDocument { name, expected: Some(known), hash: None, by }).await
     }
 
-    /// Waits until all nodes use the documents as they are now; gives how many there are, and why
-    /// some do not.
+    /// Waits until all nodes use the current documents. Returns the number of nodes, and the reason
+    /// for each node that still does not.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn used_by(&self) -> Result<(usize, BTreeMap<String, String>), Error> {
         let mut asked = 0;
         loop {

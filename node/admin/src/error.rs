@@ -1,4 +1,4 @@
-//! Why an operation failed.
+//! The error type of operations.
 
 use crate::adapters::cluster_files;
 use cluster::{control, rpc};
@@ -6,69 +6,66 @@ use pipeline::{explanation, labels};
 use regions::control_log::Refusal;
 use std::fmt::Write as _;
 
-/// Why an operation failed, or has an unknown outcome.
+/// A failed operation, or one with an unknown outcome.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The operator's configuration or certificate.
+    /// The operator's configuration or certificate cannot be loaded.
     #[error(transparent)]
     Files(#[from] cluster_files::Error),
-    /// None of the nodes answers: each with its reason.
+    /// No node responded. Holds each address with its error.
     #[error("no node answers{}", lines(.0))]
     NoAnswer(Vec<(String, String)>),
-    /// A node could not be asked, or nobody leads.
+    /// A control request failed, or there is no leader.
     #[error(transparent)]
     Control(#[from] control::Error),
-    /// The state that `detect` keeps.
+    /// The local store of `detect` failed.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// What is kept of a finding does not fit together.
+    /// A finding's stored evidence is inconsistent.
     #[error(transparent)]
     Explanation(#[from] explanation::Error),
     /// The effect of a label cannot be computed.
     #[error(transparent)]
     Label(#[from] labels::Error),
-    /// Something of this name is not there.
+    /// The named object does not exist.
     #[error("no {what} is named {name}{}", there_are(.known))]
     Unknown {
-        /// What was looked for.
+        /// The kind of object.
         what: &'static str,
-        /// Its name.
         name: String,
-        /// Those there are.
+        /// The names that do exist.
         known: Vec<String>,
     },
-    /// No threat has this id or begins with these digits.
+    /// No finding has this ID or ID prefix.
     #[error("no finding begins with {prefix}; {place} knows {known} threats")]
     NoThreat {
-        /// What was given.
         prefix: String,
-        /// Who was asked.
+        /// The node or store that was searched.
         place: String,
-        /// How many are known there.
+        /// The number of findings it holds.
         known: u64,
     },
-    /// Several begin with these digits.
+    /// The ID prefix matches several objects.
     #[error("{matching} {what} begin with {prefix}, give more digits:\n  {}", .some.join("\n  "))]
     Ambiguous {
-        /// What was looked for.
+        /// The kind of object.
         what: &'static str,
-        /// What was given.
         prefix: String,
-        /// How many there are.
+        /// The number of matches.
         matching: u64,
-        /// Some of them.
+        /// A sample of the matches.
         some: Vec<String>,
     },
-    /// The control log refused the command: nothing was changed.
+    /// The control log rejected the command. Nothing was changed.
     #[error("refused: {0}")]
     Refused(Refusal),
-    /// A node refused the request: nothing was changed.
+    /// A node rejected the request. Nothing was changed.
     #[error("refused: {0}")]
     Declined(String),
-    /// No answer came in time, or the node does not know the outcome itself.
+    /// The request timed out, or the node itself does not know the outcome.
     #[error("outcome unknown; it may have been applied: {0}")]
     OutcomeUnknown(String),
-    /// A node gave an answer that does not fit the request.
+    /// A node's response does not match the request.
     #[error("{0}")]
     Unexpected(String),
 }

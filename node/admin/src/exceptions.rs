@@ -1,4 +1,4 @@
-//! Exceptions: what is known and not to be reported, by `detect` or by the nodes of a cluster.
+//! Operations on exceptions, which suppress known benign findings in `detect` or in a cluster.
 
 use super::asking::unexpected;
 use super::findings::data;
@@ -17,45 +17,44 @@ use std::sync::Arc;
 use threat::exception::{Exception, ExceptionId, Hidden};
 use threat::{Threat, ThreatId, Timestamp};
 
-/// Findings of a cluster that are looked through for what an exception would have hidden.
+/// The number of a cluster's findings scanned to preview an exception.
 const MOST: u32 = 10_000;
 
-/// The reason of the exception for a finding that is labelled as right and harmless.
+/// The reason recorded for an exception created by labelling a finding as expected.
 pub const EXPECTED: &str = "labelled as expected";
 
-/// Days for which an exception holds where nobody says otherwise.
+/// The default lifetime of an exception.
 pub const USUAL_DAYS: u16 = 30;
 
-/// An exception with what it did.
+/// An exception with its suppression counts.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Excepted {
-    /// Its id.
     pub id: String,
-    /// What it is for, in words.
+    /// A description of the activity it matches.
     pub scope: String,
-    /// The exception.
     #[serde(flatten)]
     pub exception: Exception,
-    /// Whether events of now are reported again.
+    /// Whether the exception has expired.
     pub is_over: bool,
-    /// What it has hidden.
+    /// The activity it has suppressed.
     pub hidden: Hidden,
 }
 
-/// What an exception would have hidden of the findings that are kept.
+/// The stored findings that an exception would have suppressed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Effect {
-    /// Findings that were looked through.
+    /// The number of findings scanned.
     pub of: u64,
-    /// Those that it would have hidden, the latest first.
+    /// The matching findings, newest first.
     pub hidden: Vec<Threat>,
 }
 
 impl Findings {
-    /// All exceptions, with what each has hidden, and the nodes that did not say what they hid.
+    /// Returns all exceptions with their suppression counts, and the errors of nodes that did not
+    /// report counts.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store cannot be read or the cluster cannot be reached.
     pub async fn exceptions(&self) -> Result<(Vec<Excepted>, BTreeMap<String, String>), Error> {
         let now = SystemClock::start().wall();
         let mut missing = BTreeMap::new();
@@ -91,11 +90,11 @@ impl Findings {
         Ok((all.into_iter().map(listed).collect(), missing))
     }
 
-    /// Adds an exception, in the place of an earlier one for the same. In a cluster the name of who
-    /// adds it is taken from the certificate.
+    /// Adds an exception, replacing any with the same scope. In a cluster, its author is taken from
+    /// the caller's certificate.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it is none; any [`Error`].
+    /// Returns [`Error::Declined`] if the exception is invalid. Also fails if it cannot be stored.
     pub async fn except(&self, exception: Exception) -> Result<Outcome, Error> {
         check(&exception)?;
         match self {
@@ -109,10 +108,11 @@ impl Findings {
         }
     }
 
-    /// Removes the exception whose id begins so, and gives it back.
+    /// Removes and returns the exception whose ID starts with `prefix`.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::Ambiguous`]; any [`Error`].
+    /// Returns [`Error::Unknown`] or [`Error::Ambiguous`] unless exactly one matches. Also fails if
+    /// the change cannot be stored.
     pub async fn unexcept(&self, prefix: &str) -> Result<Exception, Error> {
         let (mut all, _) = self.exceptions().await?;
         let known = all.iter().map(|one| one.id.clone()).collect::<Vec<_>>();
@@ -138,19 +138,19 @@ impl Findings {
         Ok(found)
     }
 
-    /// The narrowest exception that would have hidden a finding.
+    /// Returns the narrowest exception that would have suppressed a finding.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the finding cannot be read.
     pub fn exception_for(&self, finding: &Record) -> Result<Exception, Error> {
         Ok(proposed(&self.whole(finding)?))
     }
 
-    /// Labels findings as right and harmless: adds the narrowest exceptions for them. Where they
-    /// are not `expected` after all, those are removed.
+    /// Labels findings as expected by adding the narrowest exception for each. If `expected` is
+    /// false, removes those exceptions instead.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if a finding cannot be read or an exception cannot be changed.
     pub async fn expect(&self, ids: &[ThreatId], expected: bool) -> Result<(), Error> {
         let mut all = BTreeMap::new();
         for id in ids {
@@ -169,10 +169,10 @@ impl Findings {
         Ok(())
     }
 
-    /// What an exception would have hidden of the findings that are kept.
+    /// Returns the stored findings that `exception` would have suppressed.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the findings cannot be read.
     pub async fn would_hide(&self, exception: &Exception) -> Result<Effect, Error> {
         let mut effect = Effect::default();
         let mut look = |threat: Threat| {
@@ -193,7 +193,7 @@ impl Findings {
     }
 }
 
-/// What one node hid.
+/// Fetches one node's suppression counts.
 async fn hidden_by(
     fabric: Arc<Fabric>,
     address: String,
@@ -206,7 +206,7 @@ async fn hidden_by(
 
 fn check(exception: &Exception) -> Result<(), Error> {
     exception.check().map_err(|error| Error::Declined(error.to_string()))?;
-    // What looks like a network and is none would be taken for a name, and hide nothing.
+    // A malformed network would be treated as a host name and suppress nothing.
     let places = [&exception.host, &exception.address];
     let wrong = places.into_iter().flatten().find(|p| p.contains('/') && network(p).is_none());
     match wrong {
@@ -217,7 +217,7 @@ fn check(exception: &Exception) -> Result<(), Error> {
     }
 }
 
-/// The time of now, for what begins with it.
+/// Returns the current wall-clock time.
 pub fn now() -> Timestamp {
     SystemClock::start().wall()
 }

@@ -1,4 +1,5 @@
-//! Findings, wherever they are kept: listed, explained and labelled in the same way.
+//! One interface to list, explain and triage findings, whether they are in a local store or in a
+//! cluster.
 
 use super::asking::unexpected;
 use super::threats::{changes, only, query};
@@ -28,50 +29,49 @@ use threat::{Classification, Example, Incident, Label, Severity, Text, Threat, T
 use tokio::task::JoinSet;
 use tokio::time::timeout;
 
-/// Threats of an incident whose verdicts tell its story, the gravest first.
+/// The number of an incident's findings whose examples are loaded, most severe first.
 const TOLD: usize = 32;
 
-/// Threats that are looked through for incidents and labels, the most severe first.
+/// The number of findings considered for incidents and labels, most severe first.
 pub const MOST: usize = 10_000;
 
-/// Threats of a range of ids that is asked for at once.
+/// The page size that ID ranges are sized for.
 const RANGE: u32 = 1_000;
 
-/// How long a node may take to explain a finding: each verdict takes a thousand scorings.
+/// Explaining one verdict takes about 1,000 model evaluations.
 const EXPLAIN_TIME: Duration = Duration::from_secs(30);
 
-/// How long a node may take to return stored examples. A node that is cut off must not delay a
-/// finding's details for long.
+/// A partitioned node must not delay a finding's details for long.
 const EXAMPLES_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Where findings are kept.
+/// A source of findings.
 pub enum Findings {
-    /// By `detect`, in its state.
+    /// The local store of `detect`.
     State(Store),
-    /// By the nodes of a cluster; one of them is asked for the threats.
+    /// A cluster, and the node that serves queries.
     Cluster(Cluster, Node),
 }
 
 impl Findings {
-    /// Those that `detect` keeps in this file.
+    /// Opens the store that `detect` keeps at `path`.
     ///
     /// # Errors
-    /// [`Error::Store`].
+    /// Returns [`Error::Store`] if it cannot be opened.
     pub fn in_state(path: &Path) -> Result<Self, Error> {
         Ok(Self::State(Store::open(path)?))
     }
 
-    /// Those of a cluster, as the node of this name has them, or the first that answers.
+    /// Connects to a cluster, using the named node or the first reachable one.
     ///
     /// # Errors
-    /// [`Error::Files`], [`Error::NoAnswer`], [`Error::Unknown`].
+    /// Returns [`Error::Files`], [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn in_cluster(config: &Path, node: Option<&str>) -> Result<Self, Error> {
         let cluster = Cluster::open(config)?;
         let node = cluster.node(node).await?;
         Ok(Self::Cluster(cluster, node))
     }
 
-    /// The cluster that has them, if one has.
+    /// Returns the cluster client, or `None` for a local store.
     pub const fn cluster(&self) -> Option<&Cluster> {
         match self {
             Self::State(_) => None,
@@ -79,10 +79,10 @@ impl Findings {
         }
     }
 
-    /// The threats that match a query, the most severe first.
+    /// Returns the findings that match `query`, most severe first.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store or the node cannot be read.
     pub async fn threats(&self, query: Query) -> Result<ThreatList, Error> {
         match self {
             Self::State(store) => stored(&store.view()?, &query),
@@ -90,11 +90,11 @@ impl Findings {
         }
     }
 
-    /// All threats that are known, in no order. Where there are many, ids are asked for in ranges:
-    /// a node looks through the whole range for each page.
+    /// Returns all findings, in no particular order. A large set is fetched in ID ranges, because a
+    /// node scans the whole range for each page.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store or the node cannot be read.
     pub async fn every(&self) -> Result<Vec<Record>, Error> {
         let first = self.threats(Query { most: RANGE, ..Query::default() }).await?;
         if first.matching <= first.records.len() as u64 {
@@ -112,20 +112,21 @@ impl Findings {
         Ok(all)
     }
 
-    /// The threat that somebody named.
+    /// Looks up a finding by ID or ID prefix. Returns it with the name of the node that served it.
     ///
     /// # Errors
-    /// [`Error::Ambiguous`] and others.
+    /// Returns [`Error::FindingNotFound`] or [`Error::Ambiguous`] unless exactly one matches. Also
+    /// fails if the findings cannot be read.
     pub async fn threat(&self, named: &FindingRef) -> Result<(String, Record), Error> {
         let list = self.threats(query(named)).await?;
         Ok((list.node.clone(), only(list, named)?))
     }
 
-    /// A threat with all that is counted of it here; nodes of a cluster share less than a state
-    /// has.
+    /// Returns the most complete form of a finding. A local store holds more detail than a cluster
+    /// replicates.
     ///
     /// # Errors
-    /// [`Error::Store`].
+    /// Returns [`Error::Store`] if the store cannot be read.
     pub fn whole(&self, record: &Record) -> Result<Threat, Error> {
         let stored = match self {
             Self::State(store) => store.view()?.threat(record.id)?,
@@ -134,11 +135,11 @@ impl Findings {
         Ok(stored.unwrap_or_else(|| record.threat()))
     }
 
-    /// What is to be handled: the open threats as incidents, the most severe first; and how many of
-    /// the least severe threats were left out.
+    /// Groups open findings into incidents, most severe first. Also returns the number of least
+    /// severe findings that were omitted.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the findings cannot be read.
     pub async fn incidents(&self) -> Result<(Vec<Incident>, u64), Error> {
         let query = Query { open: true, most: MOST as u32, ..Query::default() };
         let open = self.threats(query).await?;
@@ -146,10 +147,10 @@ impl Findings {
         Ok((incidents(open.records.iter()), left_out))
     }
 
-    /// The incident that an open threat belongs to, with the verdicts that are kept of it.
+    /// Returns the incident that contains an open finding, with its stored examples.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the findings cannot be read.
     pub async fn incident_of(
         &self,
         id: ThreatId,
@@ -159,7 +160,7 @@ impl Findings {
             return Ok(None);
         };
         let mut examples = Vec::new();
-        // At once: a node that is silent is waited for once.
+        // Fetch concurrently, so that an unreachable node costs only one timeout.
         for answer in
             join_all(incident.threats.iter().take(TOLD).map(|id| self.examples(*id))).await
         {
@@ -169,10 +170,10 @@ impl Findings {
         Ok(Some((incident, examples)))
     }
 
-    /// Returns the stored examples of a finding, and the names of the nodes that did not answer.
+    /// Returns a finding's stored examples, and the names of the nodes that did not respond.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store cannot be read or no node is reachable.
     pub async fn examples(&self, id: ThreatId) -> Result<(Vec<Example>, Vec<String>), Error> {
         let cluster = match self {
             Self::State(store) => return Ok((store.view()?.examples(id)?, Vec::new())),
@@ -189,10 +190,10 @@ impl Findings {
         Ok((all, missing))
     }
 
-    /// The threats that analysts classified.
+    /// Returns the findings that analysts have classified.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the findings cannot be read.
     pub async fn labelled(&self) -> Result<Vec<Record>, Error> {
         match self {
             Self::Cluster(_, node) => {
@@ -210,10 +211,10 @@ impl Findings {
         }
     }
 
-    /// The effect of a finding's label on the models that judged it, where they are stored here.
+    /// Returns the effect of a finding's label on the models that scored it. Empty for a cluster.
     ///
     /// # Errors
-    /// [`Error::Label`].
+    /// Returns [`Error::Store`] or [`Error::Label`].
     pub fn taught(&self, id: ThreatId, budget: &Budget) -> Result<Vec<Change>, Error> {
         let Self::State(store) = self else { return Ok(Vec::new()) };
         let all = store.view()?.labels()?;
@@ -223,11 +224,11 @@ impl Findings {
         Ok(labels::changes(store, label, &all, budget)?)
     }
 
-    /// Why a finding was reported: its kept verdicts. In a cluster each node has those that it
-    /// gave; who does not answer is named.
+    /// Explains a finding's stored verdicts. In a cluster, each node holds the verdicts that it
+    /// produced, and unreachable nodes are returned with their errors.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store cannot be read or no node is reachable.
     pub async fn explain(
         &self,
         id: ThreatId,
@@ -258,11 +259,12 @@ impl Findings {
         Ok((all, missing))
     }
 
-    /// Stores an analyst's changes to a threat; returns them in words, with the changed threat.
-    /// Models learn from classifications.
+    /// Applies a triage update. Returns a description of the changes and the updated finding.
+    /// Classifications become training labels.
     ///
     /// # Errors
-    /// [`Error::Declined`] for what a state cannot keep; any [`Error`].
+    /// Returns [`Error::Declined`] for fields that a local store does not support. Also fails if
+    /// the update cannot be stored.
     pub async fn handle(&self, record: Record, said: &Said) -> Result<ThreatChange, Error> {
         let what = changes(&record, said);
         if what.is_empty() {
@@ -276,23 +278,22 @@ impl Findings {
     }
 }
 
-/// What is to be handled of these open threats.
+/// Groups open findings into incidents, excluding false positives.
 pub fn incidents<'a>(open: impl Iterator<Item = &'a Record>) -> Vec<Incident> {
     grouped(open.filter(|r| label_of(r) != Some(Classification::FalsePositive)))
 }
 
-/// The stories that these threats make.
+/// Groups findings into incidents.
 pub fn grouped<'a>(records: impl Iterator<Item = &'a Record>) -> Vec<Incident> {
     let threats: Vec<_> = records.map(Record::threat).collect();
     group(&threats, &Names::default())
 }
 
-/// Requests to a node that are under way at one time: they share its writes to the disk.
+/// Concurrent updates share the node's disk writes.
 const AT_ONCE: usize = 64;
 
 impl Findings {
-    /// Stores an analyst's changes to many threats; gives those that were not changed, with the
-    /// reason.
+    /// Applies a triage update to many findings. Returns the failures with their errors.
     pub async fn handle_all(&self, ids: Vec<ThreatId>, said: &Said) -> Vec<(ThreatId, Error)> {
         let mut failed = Vec::new();
         match self {
@@ -323,12 +324,12 @@ impl Findings {
     }
 }
 
-/// A threat after an analyst's changes.
+/// The result of a triage update.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ThreatChange {
-    /// What changed, in words; empty if nothing did.
+    /// A description of each change. Empty if nothing changed.
     pub what: Vec<String>,
-    /// The threat as it is now.
+    /// The updated finding.
     pub record: Record,
 }
 
@@ -356,7 +357,7 @@ async fn examples_at(
     let answer =
         timeout(EXAMPLES_TIMEOUT, data(&fabric, &address, &DataRequest::Examples(id))).await;
     let answer = match answer.map_err(|late| Error::Unexpected(late.to_string()))? {
-        // Earlier releases give operators examples only with a full explanation.
+        // Older releases return examples to operators only as part of a full explanation.
         Err(Error::Declined(_)) => {
             let budget = Budget::PerMillion(10.0).to_string();
             data(&fabric, &address, &DataRequest::Explain { id, budget, verify: false }).await
@@ -370,12 +371,12 @@ async fn examples_at(
     }
 }
 
-/// A stamp in a state, where nobody else writes.
+/// Returns the timestamp of a label in a local store, which has a single writer.
 const fn stamp(label: &Label) -> Stamp {
     Stamp { wall: label.given, counter: 0, replica: Replica { node: 0, incarnation: 0 } }
 }
 
-/// A finding that made room for others, as far as its label tells.
+/// Reconstructs an evicted finding from its label, as far as possible.
 fn labelled(label: &Label) -> Threat {
     let first = label.examples.first();
     let seen = first.map_or(label.given, |example| example.time);
@@ -397,17 +398,17 @@ fn labelled(label: &Label) -> Threat {
     }
 }
 
-/// Who works on it.
+/// Returns the finding's assignee.
 pub fn assignee(record: &Record) -> Option<&Text> {
     record.handling()?.assignee.get()?.as_ref()
 }
 
-/// What an analyst classified it as.
+/// Returns the analyst's classification of the finding.
 pub fn label_of(record: &Record) -> Option<Classification> {
     record.handling()?.classification.get().copied().flatten()
 }
 
-/// A threat of a state as the nodes of a cluster keep it, with its label.
+/// Converts a locally stored finding and its label to the replicated form.
 fn stored_record(threat: &Threat, label: Option<&Label>) -> Record {
     let verdicts = threat.count;
     let mut record = Record::of(threat, Count { source: 0, segment: 0, offset: 0, verdicts });
@@ -419,7 +420,7 @@ fn stored_record(threat: &Threat, label: Option<&Label>) -> Record {
     record
 }
 
-/// The threats of a state that a query asks for.
+/// Runs a query against a local store.
 fn stored(view: &View, query: &Query) -> Result<ThreatList, Error> {
     let labels: BTreeMap<ThreatId, Label> =
         view.labels()?.into_iter().map(|label| (label.finding, label)).collect();
@@ -437,7 +438,7 @@ fn stored(view: &View, query: &Query) -> Result<ThreatList, Error> {
     if query.ids == Query::default().ids {
         view.each_threat(look)?;
     } else {
-        // Ids that begin alike are found by their index.
+        // Use the ID index for the range's common prefix.
         let (from, to) = (query.ids.0.to_string(), query.ids.1.to_string());
         let alike = from.bytes().zip(to.bytes()).take_while(|(a, b)| a == b).count();
         for id in view.find_threats(&from[..alike])? {
@@ -448,7 +449,7 @@ fn stored(view: &View, query: &Query) -> Result<ThreatList, Error> {
     Ok(ThreatList { node, known, matching, records: first.into_values().collect() })
 }
 
-/// Stores the label of a finding, or removes it.
+/// Stores or removes a finding's label.
 fn label(store: &Store, record: Record, said: &Said) -> Result<Record, Error> {
     let Said { status: None, assignee: None, severity: None, classification: Some(new) } = said
     else {

@@ -1,4 +1,4 @@
-//! Flags that all nodes agree on.
+//! Cluster-wide flags, stored in the control log.
 
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
@@ -7,11 +7,11 @@ use regions::control_log::Command;
 use std::collections::BTreeMap;
 
 impl Cluster {
-    /// The flags, and up to which index of the log they are so. With `local` any node answers at
-    /// once with what it has; else the leader does, so that what was agreed on before is seen.
+    /// Returns the flags and the log index that they reflect. With `local`, any node responds
+    /// immediately with possibly stale state; otherwise the read is linearizable.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if no suitable node can be reached.
     pub async fn flags(&self, local: bool) -> Result<(u64, BTreeMap<String, String>), Error> {
         match self.leader(&ControlRequest::Flags { linearizable: !local }).await? {
             ControlResponse::Flags(applied, flags) => Ok((applied, flags)),
@@ -19,10 +19,10 @@ impl Cluster {
         }
     }
 
-    /// Sets a flag, or clears it.
+    /// Sets a flag, or clears it if `value` is `None`.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn set_flag(&self, name: &str, value: Option<&str>) -> Result<Outcome, Error> {
         self.propose(Command::SetFlag { name: name.into(), value: value.map(Into::into) }).await
     }

@@ -1,4 +1,4 @@
-//! What will hurt nodes before long.
+//! Queries for the nodes' health warnings.
 
 use super::asking::{NODE_TIME, unexpected};
 use super::{Answers, Cluster, Error, Node};
@@ -7,21 +7,21 @@ use crate::actor_admin::message::{HealthView, StewardRequest, StewardResponse};
 use cluster::rpc;
 
 impl Cluster {
-    /// What each member warns of; an error for those that are not reached, or of a release in which
-    /// nodes did not know.
+    /// Returns each member's health warnings. Members that are unreachable or run a release without
+    /// this request yield an error.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn health(&self) -> Result<Answers<HealthView>, Error> {
         self.each(|fabric, address| async move { Node { fabric, address }.health().await }).await
     }
 }
 
 impl Node {
-    /// What it warns of.
+    /// Returns the node's health warnings.
     ///
     /// # Errors
-    /// [`Error::Declined`].
+    /// Returns [`Error::Declined`] if the request fails.
     pub async fn health(&self) -> Result<HealthView, Error> {
         let request = StewardRequest::Health;
         match rpc::call::<Steward>(&self.fabric, &self.address, &request, NODE_TIME).await? {

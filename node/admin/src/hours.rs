@@ -1,4 +1,4 @@
-//! What was counted by hour.
+//! Queries for hourly counts.
 
 use super::asking::unexpected;
 use super::findings::data;
@@ -9,11 +9,11 @@ use forecast::History;
 use std::ops::Range;
 
 impl Findings {
-    /// What was counted in some hours since the Unix epoch, of event time. A node is asked for what
-    /// it knows of all nodes.
+    /// Returns the counts for `hours`, given as hours of event time since the Unix epoch. In a
+    /// cluster, one node supplies its copy of all nodes' counts.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the store or the node cannot be read.
     pub async fn history(&self, hours: Range<i64>) -> Result<History, Error> {
         let mut history = History::default();
         let node = match self {
@@ -27,7 +27,7 @@ impl Findings {
             }
             Self::Cluster(_, node) => node,
         };
-        // All nodes of the hour before come first.
+        // Start after the last possible key of the preceding hour.
         let mut after = Some((hours.start - 1, u64::MAX));
         loop {
             let ask = DataRequest::HourHeads { after };
@@ -44,7 +44,7 @@ impl Findings {
                 let some = wanted[..wanted.len().min(ROWS)].to_vec();
                 let ask = DataRequest::Hours(some);
                 let told = match data(&node.fabric, &node.address, &ask).await? {
-                    // A page may hold fewer than were asked for, and has the first of them.
+                    // A response may cover only the first of the requested keys.
                     DataResponse::Hours(told) if !told.is_empty() => told,
                     DataResponse::Hours(_) => break,
                     other => return unexpected(&other),

@@ -1,4 +1,4 @@
-//! Learning of a cluster: asked about, steered, and run now.
+//! Operations to inspect, configure and trigger a cluster's retraining.
 
 use super::{Cluster, Error};
 use cluster::fabric::Fabric;
@@ -14,23 +14,23 @@ use std::sync::Arc;
 use std::time::Duration;
 use utoipa::ToSchema;
 
-/// How long a node is waited for to name new devices, before a page does without.
+/// The time to wait for a node's new devices before omitting them.
 const PATIENCE: Duration = Duration::from_secs(3);
 
-/// Changes to how a cluster learns. What is not named stays.
+/// An update to the retraining settings. Omitted fields are unchanged.
 #[derive(Clone, Copy, Debug, Default, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 #[schema(as = LearningSettings)]
 pub struct Steering {
-    /// What learning may do. `paused` also calls off a cycle that is under way.
+    /// The retraining mode. `paused` also cancels a cycle in progress.
     pub mode: Option<Mode>,
-    /// Hours from one cycle to the next, 1 to 8,760.
+    /// The hours between cycles, 1 to 8,760.
     pub hours: Option<u32>,
-    /// New labels that begin one sooner, 1 to 4,096.
+    /// The number of new labels that triggers an early cycle, 1 to 4,096.
     pub labels: Option<u32>,
-    /// Trials of the tuner for each class of events, 0 to 30.
+    /// The number of tuning trials per event class, 0 to 30.
     pub trials: Option<u32>,
-    /// Percent of one machine's processors that a cycle may take, 1 to 100.
+    /// The percentage of one machine's CPUs that a cycle may use, 1 to 100.
     pub percent: Option<u32>,
 }
 
@@ -45,26 +45,26 @@ impl Cluster {
         said.map_err(|error| Error::Declined(format!("not an answer about learning: {error}")))
     }
 
-    /// How learning stands.
+    /// Returns the retraining status.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn learning(&self) -> Result<Status, Error> {
         self.about_learning(&Ask::Status).await
     }
 
-    /// Drift, features and quality of the models in use.
+    /// Returns the drift, feature importance and quality of the active models.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn insights(&self) -> Result<Insights, Error> {
         self.about_learning(&Ask::Insights).await
     }
 
-    /// Devices that the models learnt nothing from, with their most unusual events.
+    /// Returns the devices absent from the models' training data, with their most unusual events.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn new_devices(&self) -> Result<NewDevices, Error> {
         let ask = |fabric: Arc<Fabric>, address: String| async move {
             let said = rpc::call::<Retraining>(&fabric, &address, &Ask::NewDevices, PATIENCE).await;
@@ -81,27 +81,27 @@ impl Cluster {
         Ok(all)
     }
 
-    /// Scores records, without effect.
+    /// Scores records without side effects.
     ///
     /// # Errors
-    /// [`Error::Declined`] with what is wrong, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if the request is invalid, or [`Error::Unreachable`].
     pub async fn score(&self, scoring: Scoring) -> Result<Scored, Error> {
         self.about_learning(&Ask::Score(scoring)).await
     }
 
-    /// Asks for the next cycle now, or joins the one that is under way; gives its number.
+    /// Requests a training cycle, or joins the one in progress. Returns its number.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn retrain(&self) -> Result<u64, Error> {
         let number = self.learning().await?.agreed.next();
         self.propose(set(ASKED, Some(number))).await.map(|_| number)
     }
 
-    /// Changes how the cluster learns; gives how it stands then.
+    /// Updates the retraining settings and returns the resulting status.
     ///
     /// # Errors
-    /// [`Error::Declined`] for a number out of its range; as [`Cluster::propose`].
+    /// Returns [`Error::Declined`] if a value is out of range. See also [`Cluster::propose`].
     pub async fn steer_learning(&self, to: Steering) -> Result<Status, Error> {
         let mut status = self.learning().await?;
         let (before, schedule) = (status.agreed.schedule, &mut status.agreed.schedule);

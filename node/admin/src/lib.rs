@@ -1,9 +1,8 @@
-//! Operations for operators and programs: one function each, with typed arguments, outcome and
-//! error. The command line parses, calls one of these and prints; an API does the same in JSON.
-//! Changes can be planned first.
+//! Administrative operations, each a function with typed arguments, result and error. The CLI and
+//! the HTTP API are thin layers over them. Most changes can be planned as a dry run first.
 //!
-//! The node that gets a request authorises it by the role in the caller's certificate
-//! ([`cluster::fabric::Role`]); changes are recorded under the name in it.
+//! The receiving node authorizes each request by the role in the caller's certificate
+//! ([`cluster::fabric::Role`]) and audits changes under the certificate's name.
 
 mod access;
 pub mod actor_admin;
@@ -58,8 +57,8 @@ pub use ::regions::control_log::access::Kind;
 /// The outcome of a change that the control log committed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
-    /// It was applied.
+    /// The change was applied.
     Applied,
-    /// Nothing had to change.
+    /// The state already matched.
     Unchanged,
 }

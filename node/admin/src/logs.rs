@@ -1,4 +1,4 @@
-//! Finds the findings that the records of a request are part of.
+//! Looks up the findings that an ingest request contributed to.
 
 use super::{Cluster, Error, Node};
 use cluster::fabric::Fabric;
@@ -9,19 +9,19 @@ use std::sync::Arc;
 use threat::entity::hash_bytes;
 
 impl Cluster {
-    /// The threats that records tell of, or others of the same program that came after them, the
-    /// most severe first. Each node is asked for those that it judged: others hear of them a moment
-    /// later.
+    /// Returns the findings for the records of a stream from `start` onwards, most severe first.
+    /// Every node is queried for its own findings, because replication lags slightly.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn found_in(&self, start: &Position) -> Result<Vec<Record>, Error> {
         let (source, start) = (hash_bytes(start.stream.as_bytes()), start.offset);
         let ask = |fabric: Arc<Fabric>, address: String| async move {
             Node { fabric, address }.found_in(source, start, Query::default()).await
         };
         let mut all: BTreeMap<_, Record> = BTreeMap::new();
-        // Who does not answer judged none of them: the log was acknowledged by others.
+        // Unreachable nodes analyzed none of the records, since the reachable ones acknowledged
+        // them.
         for record in self.each(ask).await?.into_values().flatten().flat_map(|list| list.records) {
             let known = all.get(&record.id).map_or(0, Record::verdicts);
             if record.verdicts() > known {

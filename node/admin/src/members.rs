@@ -1,4 +1,4 @@
-//! Members of a cluster: voters, removal, and barred names.
+//! Cluster membership operations: voters, removal and the certificate deny list.
 
 use super::asking::{NODE_TIME, ask, leader, member, propose, unexpected};
 use super::{Answers, Cluster, Error, Outcome};
@@ -12,45 +12,44 @@ use std::collections::BTreeSet;
 use std::fmt;
 use utoipa::ToSchema;
 
-/// A voter that the leader has not heard for so long does not count as one that can agree: nodes
-/// tell each other twice a second that they are there.
+/// A voter whose last heartbeat at the leader is older than this does not count towards a quorum.
+/// Nodes send heartbeats twice a second.
 const SILENT_MS: u64 = 2_000;
 
-/// A change of a member.
+/// A change to one member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MembershipChange {
-    /// It votes.
+    /// Makes the member a voter.
     Promote,
-    /// It becomes a learner, without a vote.
+    /// Makes the member a non-voting learner.
     Demote,
-    /// It is removed for good.
+    /// Removes the member permanently.
     Remove {
-        /// Bar its name first, so that its key is useless at once.
+        /// Add the member to the deny list first, so that its key stops working immediately.
         bar: bool,
     },
 }
 
-/// The effect of a change of a member on the voters.
+/// The effect of a membership change on the voter set.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct MembershipPlan {
-    /// The member.
+    /// The member's name.
     pub name: String,
-    /// What becomes of it.
     pub change: MembershipChange,
-    /// Who votes then.
+    /// The voters after the change.
     pub voters: Vec<String>,
-    /// Those of them that answer nobody now.
+    /// The resulting voters that are currently unreachable.
     pub silent: Vec<String>,
 }
 
 impl MembershipPlan {
-    /// How many voters have to agree then.
+    /// Returns the quorum size after the change.
     pub const fn majority(&self) -> usize {
         self.voters.len() / 2 + 1
     }
 
-    /// Whether the voters that answer could agree on anything.
+    /// Returns whether the reachable voters would form a quorum.
     pub const fn agrees(&self) -> bool {
         self.voters.len() - self.silent.len() >= self.majority()
     }
@@ -86,20 +85,20 @@ impl fmt::Display for MembershipPlan {
     }
 }
 
-/// Barred names: no node accepts their certificates.
+/// The certificate deny list. No node accepts certificates issued to these names.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Barred {
-    /// Of nodes.
+    /// Denied node names.
     pub nodes: Vec<String>,
-    /// Of operators.
+    /// Denied operator names.
     pub operators: Vec<String>,
 }
 
 impl Cluster {
-    /// What a change of a member would do.
+    /// Plans a membership change without applying it.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Unknown`].
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn plan_membership(
         &self,
         name: &str,
@@ -108,7 +107,7 @@ impl Cluster {
         planned(&self.statuses().await?, &self.heard().await?, name, change)
     }
 
-    /// The nodes that the leader hears now, itself too; none without a leader.
+    /// Returns the leader and the nodes that it has recent heartbeats from. Empty without a leader.
     async fn heard(&self) -> Result<BTreeSet<u64>, Error> {
         let view = match self.leader(&ControlRequest::LeaderRegions).await {
             Ok(ControlResponse::Regions(view)) => view,
@@ -120,10 +119,12 @@ impl Cluster {
         Ok(heard.chain([view.node]).collect())
     }
 
-    /// Changes a member; gives what was done.
+    /// Applies a membership change and returns its plan.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Returns [`Error::Declined`] if the change would lose the quorum, and
+    /// [`Error::OutcomeUnknown`] on a timeout. Also fails if the member is unknown or no node
+    /// responds.
     pub async fn change_membership(
         &self,
         name: &str,
@@ -148,7 +149,7 @@ impl Cluster {
             MembershipChange::Remove { .. } => ControlRequest::Remove(owned),
         };
         if change == (MembershipChange::Remove { bar: true }) {
-            // Through the other nodes: a barred one gets no answers.
+            // Go through the other nodes, because the denied one will be cut off.
             let all = answers.values().flatten().flat_map(|s| s.members.values());
             nodes = all.filter(|m| m.name != name).map(|m| m.address.clone()).collect();
             nodes.sort_unstable();
@@ -159,7 +160,7 @@ impl Cluster {
         match leader(&self.fabric, &nodes, &request).await {
             Ok(ControlResponse::Done) => Ok(plan),
             Ok(other) => unexpected(&other),
-            // Time ran out, perhaps while a leader was working on it.
+            // The request timed out, possibly while a leader was applying it.
             Err(Error::Control(error @ (NoLeader(_) | Unreachable(_)))) => {
                 Err(Error::OutcomeUnknown(error.to_string()))
             }
@@ -167,10 +168,10 @@ impl Cluster {
         }
     }
 
-    /// Whether who asks is a node that is a member, under the id that it says, and is not barred.
+    /// Checks that `caller` is a member node with the ID it claims, and is not on the deny list.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it is not, and any [`Error`] when that is not known.
+    /// Returns [`Error::Declined`] if it is not, and another error if that cannot be determined.
     pub async fn knows(&self, caller: &Caller) -> Result<(), Error> {
         let (identity, barred) = (&caller.identity, self.barred().await?);
         let answers = self.statuses().await?;
@@ -189,18 +190,18 @@ impl Cluster {
         }
     }
 
-    /// Whether there is a member of this name.
+    /// Checks that a member named `name` exists.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`], [`Error::Unknown`].
+    /// Returns [`Error::Unreachable`] or [`Error::Unknown`].
     pub async fn has_member(&self, name: &str) -> Result<(), Error> {
         member(&self.first().await?.1, name).map(|_| ())
     }
 
-    /// Has a member make a snapshot of the control log now, and shorten its log.
+    /// Makes a member snapshot the control log and compact its log.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the member is unknown, unreachable or rejects the request.
     pub async fn snapshot(&self, name: &str) -> Result<(), Error> {
         let node = self.node(Some(name)).await?;
         match ask(&node.fabric, &node.address, &ControlRequest::Snapshot, NODE_TIME).await? {
@@ -209,10 +210,10 @@ impl Cluster {
         }
     }
 
-    /// Bars a name of a node or an operator, or removes the bar.
+    /// Adds a node or operator name to the deny list, or removes it.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn bar(&self, name: &str, operator: bool, bars: bool) -> Result<Outcome, Error> {
         let name = name.into();
         let command =
@@ -220,10 +221,10 @@ impl Cluster {
         self.propose(command).await
     }
 
-    /// The names that are barred.
+    /// Returns the certificate deny list.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the leader cannot be reached.
     pub async fn barred(&self) -> Result<Barred, Error> {
         match self.leader(&ControlRequest::Barred).await? {
             ControlResponse::Barred(nodes, operators) => Ok(Barred { nodes, operators }),
@@ -253,7 +254,7 @@ fn planned(
         voters.retain(|voter| Some(*voter) != id);
     }
     let name_of = |id: &u64| known.members.get(id).map_or("?", |m| &m.name).to_owned();
-    // One that this machine does not reach may well answer the leader.
+    // A node that this machine cannot reach may still be connected to the leader.
     let answers = |id: &u64| answers.get(&name_of(id)).is_some_and(Result::is_ok);
     let silent = voters.iter().filter(|id| !answers(id) && !heard.contains(id));
     let silent = silent.map(name_of).collect();

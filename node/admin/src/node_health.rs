@@ -1,4 +1,4 @@
-//! Looks after what will hurt this node before long, and warns of it in its log.
+//! Periodic health checks that log warnings about impending problems on this node.
 
 use crate::actor_admin::message::HealthView;
 use crate::renewal::Renewal;
@@ -13,22 +13,22 @@ use std::time::{Duration, SystemTime};
 use threat::lock;
 use tokio::time::sleep;
 
-/// Time between two looks: much less than a disk takes to fill up once it is warned of.
+/// Much shorter than the time a disk takes to fill up after the first warning.
 const LOOK_EVERY: Duration = Duration::from_secs(60);
 
-/// What is looked at.
+/// The health checker and its inputs.
 pub struct Health {
-    /// Shows the node's certificate.
+    /// Provides the node's certificate.
     pub fabric: Arc<Fabric>,
-    /// Hears the clocks of the others.
+    /// Provides the clock skew relative to peers.
     pub threats: Arc<Replication>,
-    /// The warnings of the subsystems.
+    /// Collects warnings from the subsystems.
     pub monitor: Arc<Monitor>,
-    /// Gets it a new one in time.
+    /// Renews the certificate before it expires.
     pub renewal: Renewal,
-    /// Why it got none when it asked last.
+    /// The error of the last renewal attempt, if it failed.
     pub not_renewed: Mutex<Option<String>>,
-    /// What was told before, also by former incarnations of the actor.
+    /// The warnings already logged, including by earlier incarnations of the actor.
     pub told: Mutex<Told>,
 }
 
@@ -47,7 +47,7 @@ impl Health {
         }
     }
 
-    /// How it is now.
+    /// Returns the current warnings and the certificate's remaining lifetime.
     pub fn view(&self) -> HealthView {
         let vitals = self.vitals();
         HealthView {
@@ -56,7 +56,7 @@ impl Health {
         }
     }
 
-    /// Looks for as long as the node runs.
+    /// Returns a service that runs the checks for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let health = Arc::clone(self);
         Service::new("health", move |place| {

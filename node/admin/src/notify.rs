@@ -1,4 +1,4 @@
-//! Targets that are told of findings: listed, added, tested and removed, and what was sent to them.
+//! Operations on notification channels and their delivery log.
 
 use super::asking::NODE_TIME;
 use super::{Cluster, Error};
@@ -15,14 +15,15 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Time for a node to say what became of a test.
+/// The time allowed for a node to report the result of a test notification.
 const TEST_TIME: Duration = Duration::from_secs(6);
 
-/// How often it is asked who sends to a target, and the pause in between.
+/// The number of polls while waiting for a channel to reach its sending node, followed by their
+/// interval.
 const TRIES: usize = 15;
 const PAUSE: Duration = Duration::from_millis(300);
 
-/// Nodes that do not answer, with the reason.
+/// Unreachable nodes, each with its error.
 pub type Missing = BTreeMap<String, String>;
 
 async fn ask(
@@ -35,10 +36,10 @@ async fn ask(
 }
 
 impl Cluster {
-    /// All targets, without what is secret, and how it is with each.
+    /// Returns all channels with their status and without secrets.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn targets(&self) -> Result<(Vec<View>, Missing), Error> {
         let (mut all, mut missing) = (BTreeMap::<String, View>::new(), Missing::new());
         let list = |fabric, address| ask(fabric, address, Ask::List, NODE_TIME);
@@ -47,7 +48,8 @@ impl Cluster {
                 Ok(Said::Targets(targets)) => {
                     for view in targets {
                         let known = all.entry(view.name.clone()).or_insert_with(|| view.clone());
-                        // Who sends to it knows how it is; to some it may not have come yet.
+                        // Prefer the best-informed view: only the sending node has the status, and
+                        // some nodes may not have the channel yet.
                         if view.knows() > known.knows() {
                             *known = view;
                         }
@@ -60,10 +62,10 @@ impl Cluster {
         Ok((all.into_values().collect(), missing))
     }
 
-    /// Adds a target, or changes the one of this name, for somebody.
+    /// Adds or updates a channel on behalf of the user `by`.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it cannot be meant, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if the configuration is invalid, or [`Error::Unreachable`].
     pub async fn add_target(&self, name: &str, wanted: Wanted, by: &str) -> Result<(), Error> {
         let config = Config::new(name, wanted, by, wall(), secret()).map_err(Error::Declined)?;
         let name = channel_document(name);
@@ -79,10 +81,10 @@ impl Cluster {
         Ok(())
     }
 
-    /// Removes a target.
+    /// Removes a channel.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::NoAnswer`].
+    /// Returns [`Error::Unknown`] or [`Error::Unreachable`].
     pub async fn remove_target(&self, name: &str) -> Result<(), Error> {
         let all = self.documents().await?;
         match all.get(&channel_document(name)) {
@@ -91,10 +93,10 @@ impl Cluster {
         }
     }
 
-    /// Sends a message to a target from the node that sends to it.
+    /// Sends a test notification from the node responsible for the channel.
     ///
     /// # Errors
-    /// [`Error::Declined`] with the reason for which it was not taken; [`Error::Unknown`].
+    /// Returns [`Error::Declined`] with the delivery error, or [`Error::Unknown`].
     pub async fn test_target(&self, name: &str) -> Result<(), Error> {
         let test = |fabric, address| ask(fabric, address, Ask::Test(name.into()), TEST_TIME);
         for _ in 0..TRIES {
@@ -108,7 +110,7 @@ impl Cluster {
             if !self.documents().await?.contains_key(&channel_document(name)) {
                 break;
             }
-            // One that was just added takes a moment to come to all nodes.
+            // A new channel takes a moment to reach all nodes.
             sleep(PAUSE).await;
         }
         Err(self.no_target(name).await?)
@@ -123,10 +125,10 @@ impl Cluster {
         Ok(Error::Unknown { what: "target", name: name.into(), known })
     }
 
-    /// What nodes sent of late, the latest last.
+    /// Returns the recent deliveries of all nodes, oldest first.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn messages(&self) -> Result<(Vec<Noted>, Missing), Error> {
         let (mut all, mut missing) = (Vec::new(), Missing::new());
         let log = |fabric, address| ask(fabric, address, Ask::Log, NODE_TIME);

@@ -1,4 +1,4 @@
-//! Regions, workloads and leases, put together from the answers of all nodes.
+//! A snapshot of regions, workloads and leases, assembled from the responses of all nodes.
 
 use super::asking::{NODE_TIME, ask, unexpected};
 use super::{Answers, Cluster, Error, WorkloadStatus};
@@ -8,18 +8,19 @@ use cluster::fabric::Fabric;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-/// The answers of the nodes.
+/// The placement state as reported by every node.
 pub(super) struct Picture {
-    /// How each node is, by name.
+    /// Each node's response, by name.
     answers: Answers<(NodeStatus, View)>,
-    /// Name and region of the members, by id: as the node has them that has applied most.
+    /// Each member's name and region by ID, according to the node with the highest applied index.
     members: BTreeMap<u64, (String, String)>,
-    /// Who is believed about what is agreed: the leader, or who has applied most.
+    /// The authoritative view: the leader's, or else that of the node with the highest applied
+    /// index.
     agreed: View,
 }
 
 impl Picture {
-    /// Asks all nodes.
+    /// Queries all nodes.
     pub async fn take(cluster: &Cluster) -> Result<Self, Error> {
         let ask = |fabric: Arc<Fabric>, address: String| async move {
             Ok((how(&fabric, &address).await?, view(&fabric, &address).await?))
@@ -41,43 +42,41 @@ impl Picture {
         Ok(Self { members, agreed: agreed.clone(), answers })
     }
 
-    /// How each node is, and what it sees, by name; or why it does not answer.
+    /// Returns each node's status and placement view, or its error, by name.
     pub const fn answers(&self) -> &Answers<(NodeStatus, View)> {
         &self.answers
     }
 
-    /// Name and region of the members, by id.
+    /// Returns each member's name and region, by ID.
     pub const fn members(&self) -> &BTreeMap<u64, (String, String)> {
         &self.members
     }
 
-    /// What is agreed, as the leader sees it.
+    /// Returns the authoritative placement view.
     pub const fn agreed(&self) -> &View {
         &self.agreed
     }
 
-    /// How a node is, and what it sees, if it answered.
+    /// Returns a node's status and placement view, if it responded.
     pub fn node(&self, id: u64) -> Option<&(NodeStatus, View)> {
         self.answers.get(self.name(id))?.as_ref().ok()
     }
 
-    /// The name of a node.
     pub fn name(&self, node: u64) -> &str {
         self.members.get(&node).map_or("?", |(name, _)| name)
     }
 
-    /// The region of a node.
     pub fn region_of(&self, node: u64) -> &str {
         self.members.get(&node).map_or("?", |(_, region)| region)
     }
 
-    /// A node or region that failed, by its name.
+    /// Formats a failed node or region, replacing a node ID with its name.
     pub fn subject(&self, subject: &str) -> String {
         let id = subject.strip_prefix("node ").and_then(|id| id.parse().ok());
         id.map_or_else(|| subject.to_owned(), |id| format!("node {}", self.name(id)))
     }
 
-    /// The node of a name.
+    /// Returns the ID of the named node.
     pub fn by_name(&self, name: &str) -> Result<u64, Error> {
         let found = self.members.iter().find(|(_, (n, _))| n == name).map(|(id, _)| *id);
         found.ok_or_else(|| Error::Unknown {
@@ -87,24 +86,24 @@ impl Picture {
         })
     }
 
-    /// All regions with nodes.
+    /// Returns all regions that have nodes.
     pub fn regions(&self) -> BTreeSet<&str> {
         self.members.values().map(|(_, region)| &**region).collect()
     }
 
-    /// The nodes of a region, by id.
+    /// Returns the IDs of a region's nodes.
     pub fn nodes_of(&self, region: &str) -> Vec<u64> {
         self.members.iter().filter(|(_, (_, r))| r == region).map(|(id, _)| *id).collect()
     }
 
-    /// Whether the owner holds its lease now, as it says itself.
+    /// Returns whether the workload's owner reports holding the lease for the current epoch.
     pub fn is_served(&self, number: u32, workload: &WorkloadView) -> bool {
         let owner = workload.owner.and_then(|owner| self.node(owner));
         let lease = owner.and_then(|(_, view)| view.leases.get(&number));
         lease.is_some_and(|lease| lease.epoch == workload.epoch)
     }
 
-    /// Why nothing came, by name.
+    /// Returns the error of each node that did not respond, by name.
     pub fn unreachable(&self) -> BTreeMap<String, String> {
         let why = |(name, said): (&String, &Result<_, Error>)| {
             Some((name.clone(), said.as_ref().err()?.to_string()))
@@ -112,7 +111,7 @@ impl Picture {
         self.answers.iter().filter_map(why).collect()
     }
 
-    /// A workload as it is shown.
+    /// Returns a workload's status with node names resolved.
     pub fn workload(&self, number: u32, workload: &WorkloadView) -> WorkloadStatus {
         WorkloadStatus {
             home: workload.home.clone(),
@@ -125,7 +124,7 @@ impl Picture {
         }
     }
 
-    /// A move in words.
+    /// Describes a move.
     pub fn step(&self, step: &Move) -> String {
         let from = step.from.map_or("nobody", |id| self.name(id));
         let (to, region) = (self.name(step.to), self.region_of(step.to));

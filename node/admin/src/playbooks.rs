@@ -1,4 +1,4 @@
-//! Response playbooks that a cluster agrees on.
+//! Operations to publish and activate response playbooks.
 
 use super::{Cluster, Error, Outcome};
 use cluster::BoxFuture;
@@ -10,28 +10,28 @@ use serde::Serialize;
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// A version of a playbook that is known.
+/// A published playbook version.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 pub struct Published {
-    /// Its name.
+    /// The playbook's name.
     pub name: String,
-    /// Its version.
+    /// The version number.
     pub version: u64,
 }
 
 impl Cluster {
-    /// All playbooks, by name.
+    /// Returns all playbooks, by name.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn playbooks(&self) -> Result<BTreeMap<String, PlaybookView>, Error> {
         Ok(self.rollouts().await?.known.playbooks)
     }
 
-    /// What publishing a document would do.
+    /// Describes the effect of publishing a playbook.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it is no playbook, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if it is not a valid playbook, or [`Error::Unreachable`].
     pub async fn plan_playbook(&self, bytes: &[u8]) -> Result<String, Error> {
         let name = playbook_name(bytes).map_err(Error::Declined)?;
         let all = self.rollouts().await?;
@@ -48,10 +48,10 @@ impl Cluster {
         })
     }
 
-    /// Uploads a document to the first node that accepts it, which publishes it to all.
+    /// Uploads a playbook to the first node that accepts it, which distributes it to the others.
     ///
     /// # Errors
-    /// [`Error::Declined`], [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn publish_playbook(&self, bytes: &[u8]) -> Result<Published, Error> {
         playbook_name(bytes).map_err(Error::Declined)?;
         let publish = |address: String| -> BoxFuture<'_, _> {
@@ -61,10 +61,10 @@ impl Cluster {
         Ok(Published { name, version })
     }
 
-    /// What activating a version of a playbook would do.
+    /// Describes the effect of activating a playbook version.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::NoAnswer`].
+    /// Returns [`Error::Unknown`] or [`Error::Unreachable`].
     pub async fn plan_activation(&self, name: &str, version: u64) -> Result<String, Error> {
         let all = self.playbooks().await?;
         let playbook = all.get(name).ok_or_else(|| Error::Unknown {
@@ -84,10 +84,10 @@ impl Cluster {
         Ok(format!("version {version} of {name} becomes active; before: {before}"))
     }
 
-    /// Activates a version of a playbook.
+    /// Activates a playbook version.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn activate_playbook(&self, name: &str, version: u64) -> Result<Outcome, Error> {
         self.propose(Command::ActivatePlaybook { name: name.into(), version }).await
     }

@@ -1,4 +1,4 @@
-//! The health of regions, and orders for whole regions.
+//! Region health, and the operations that drain, fail over or isolate a whole region.
 
 use super::asking::unexpected;
 use super::picture::Picture;
@@ -13,148 +13,144 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// How long a move may take: a lease that has to lapse, and the widest links.
+/// Long enough for a lease to expire, plus the latency of the slowest link.
 const MOVE_TIME: Duration = Duration::from_secs(20);
 
-/// Pause before the nodes are asked again how far a move has come.
+/// The interval between checks on the progress of a move.
 const AGAIN: Duration = Duration::from_millis(200);
 
-/// All regions and workloads, as the leader sees them.
+/// The status of all regions and workloads, as the leader sees them.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RegionsStatus {
-    /// Whose view it is.
+    /// The node that provided this view.
     pub seen_by: String,
-    /// Whether that node leads.
+    /// Whether that node is the leader.
     pub leads: bool,
-    /// Up to where it has applied the log.
+    /// That node's applied index.
     pub applied: u64,
-    /// By name.
     pub regions: BTreeMap<String, RegionStatus>,
-    /// By number.
     pub workloads: BTreeMap<u32, WorkloadStatus>,
-    /// Nodes and regions that failed, by agreement.
+    /// The nodes and regions that the control log records as failed.
     pub failed: Vec<String>,
-    /// The same with the nodes' names.
+    /// `failed` with node IDs replaced by names.
     #[serde(skip)]
     pub failed_names: Vec<String>,
-    /// How evenly all is borne.
+    /// The evenness of the workload distribution.
     pub balance: Score,
-    /// The same in one number.
+    /// `balance` as a single number.
     pub score: f64,
-    /// Workloads that have nowhere to go, with the reason.
+    /// The workloads that no node can take, each with the reason.
     pub unplaced: BTreeMap<u32, String>,
-    /// Nodes that do not answer, with the reason.
+    /// Unreachable nodes, each with its error.
     pub unreachable: BTreeMap<String, String>,
 }
 
 /// The health of a region.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct RegionStatus {
-    /// Each workload at home here has an owner that holds its lease.
+    /// Whether every workload homed here has an owner that holds its lease.
     pub serving: bool,
-    /// A majority of its nodes answers, and their writes are kept by a majority of the voters.
+    /// Whether a majority of the region's nodes respond and can commit writes to a quorum.
     pub durable: bool,
-    /// What an operator ordered for it.
+    /// The operator's drain, failover or isolation order, if any.
     pub order: Option<Order>,
-    /// Workloads that are at home here.
+    /// The number of workloads homed here.
     pub home: usize,
-    /// Workloads that its nodes own.
+    /// The number of workloads that the region's nodes own.
     pub owned: usize,
-    /// Workloads at home here without an active owner.
+    /// The workloads homed here that have no active owner.
     pub unserved: Vec<u32>,
-    /// The age of the oldest news of its nodes at the leader; none if there never were any.
+    /// The age of the oldest last heartbeat of the region's nodes at the leader. `None` if any node
+    /// has never been reached.
     pub heard_ms: Option<u64>,
-    /// By name.
     pub nodes: BTreeMap<String, NodeInRegion>,
 }
 
 /// The health of a node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct NodeInRegion {
-    /// It answers.
     pub reachable: bool,
-    /// Leases that it holds.
+    /// The number of leases that the node holds.
     pub leases: usize,
-    /// The age of what others have of all that it owns; none while some of it is nowhere else.
+    /// The age of the replicated checkpoints of the node's workloads. `None` while any has no
+    /// replica.
     pub checkpoint_sent_ms: Option<u64>,
-    /// Since it last was sent a whole checkpoint.
+    /// The time since the node last received a complete checkpoint.
     pub checkpoint_held_ms: Option<u64>,
-    /// Its state in the leader's failure detector.
+    /// The node's state in the leader's failure detector.
     pub state: State,
-    /// The age of its last news at the leader.
+    /// The age of the node's last heartbeat at the leader.
     pub heard_ms: Option<u64>,
 }
 
-/// A workload with the names of its nodes.
+/// The status of a workload, with node names resolved.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct WorkloadStatus {
-    /// Its home region.
     pub home: String,
-    /// Where it goes when its home fails.
+    /// The region that takes over if the home region fails.
     pub failover: String,
-    /// How many shards it has.
     pub shards: u32,
-    /// Who owns it.
+    /// The name of the owning node.
     pub owner: Option<String>,
-    /// The region of its owner.
+    /// The owner's region.
     pub region: Option<String>,
-    /// Since which epoch.
+    /// The ownership epoch.
     pub epoch: u64,
     /// Whether the owner holds its lease.
     pub served: bool,
 }
 
-/// What would move.
+/// A plan of workload moves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct MovePlan {
-    /// Each step, in order.
+    /// The steps, in order.
     #[serde(rename = "plan")]
     pub steps: Vec<String>,
-    /// Workloads that no node can take, with the reason.
+    /// The workloads that no node can take, each with the reason.
     pub unplaced: Vec<String>,
-    /// How many workloads each region would get.
+    /// The number of workloads that each region would receive.
     #[serde(skip)]
     pub to: BTreeMap<String, usize>,
 }
 
-/// The outcome of moves.
+/// The outcome of a set of workload moves.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Moved {
     /// Moves whose new owner is active.
     pub done: Vec<String>,
-    /// Moves not completed in time, with their state; the leader continues.
+    /// The moves that did not complete in time, with their state. The leader continues them.
     pub missing: Vec<String>,
-    /// Workloads that no node can take, with the reason.
+    /// The workloads that no node can take, each with the reason.
     pub unplaced: Vec<String>,
-    /// Nodes that do not answer, with the reason.
+    /// Unreachable nodes, each with its error.
     pub unreachable: BTreeMap<String, String>,
 }
 
 impl Moved {
-    /// Whether all of it was done.
+    /// Returns whether every move completed.
     pub const fn is_whole(&self) -> bool {
         self.missing.is_empty() && self.unplaced.is_empty()
     }
 
-    /// How many workloads were to move.
+    /// Returns the number of workloads that were to move.
     pub const fn count(&self) -> usize {
         self.done.len() + self.missing.len() + self.unplaced.len()
     }
 }
 
 impl Cluster {
-    /// The health of all regions and workloads.
+    /// Returns the health of all regions and workloads.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn regions(&self) -> Result<RegionsStatus, Error> {
         Ok(status(&Picture::take(self).await?))
     }
 
-    /// What would move if a region had this order, or none.
+    /// Plans the moves that would follow from setting a region's order, or clearing it with `None`.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the region is unknown or the leader cannot be reached.
     pub async fn plan_order(&self, region: &str, order: Option<Order>) -> Result<MovePlan, Error> {
         let moves = self.would_move(region, order).await?;
         let picture = Picture::take(self).await?;
@@ -171,10 +167,10 @@ impl Cluster {
         Ok(MovePlan { steps, unplaced: stays(&moves), to })
     }
 
-    /// Sets or ends the order for a region, and waits until its workloads have moved.
+    /// Sets or clears a region's order, and waits for its workloads to move.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the region is unknown or the order cannot be committed.
     pub async fn order(&self, region: &str, order: Option<Order>) -> Result<Moved, Error> {
         let moves = self.would_move(region, order).await?;
         self.propose(orders::command(region, order)).await?;
@@ -200,7 +196,7 @@ impl Cluster {
         }
     }
 
-    /// Waits until all of these workloads are where they should be and have an active owner.
+    /// Waits until each workload is active on its target node.
     pub(super) async fn moved(&self, to: &BTreeMap<u32, u64>) -> Result<Moved, Error> {
         let unseen = |workload: &u32| format!("workload {workload}: no node has said how it is");
         let mut moved = Moved { missing: to.keys().map(unseen).collect(), ..Moved::default() };
@@ -213,13 +209,13 @@ impl Cluster {
                 sleep(AGAIN).await;
             }
         };
-        // What has not moved by then is reported as missing.
+        // Workloads that have not moved by the deadline are reported as missing.
         timeout(MOVE_TIME, waiting).await.unwrap_or(Ok(()))?;
         Ok(moved)
     }
 }
 
-/// The health of all regions and workloads, in a picture of them.
+/// Derives the health of all regions and workloads from a snapshot.
 pub(super) fn status(picture: &Picture) -> RegionsStatus {
     let View { node, leads, applied, failed, balance, unplaced, .. } = picture.agreed().clone();
     let regions = picture.regions().into_iter();
@@ -239,7 +235,7 @@ pub(super) fn status(picture: &Picture) -> RegionsStatus {
     }
 }
 
-/// The outcome for workloads that should move to these nodes.
+/// Compares each workload's owner with its target node.
 fn became(picture: &Picture, to: &BTreeMap<u32, u64>) -> Moved {
     let mut moved = Moved { unreachable: picture.unreachable(), ..Moved::default() };
     for (number, expected) in to {

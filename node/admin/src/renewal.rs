@@ -1,6 +1,8 @@
-//! Renewal of certificates over the links that nodes have among each other: a node shows the one
-//! that it has, and the machine with the authority's key signs a new one for the same name
-//! ([`Authority`]). The node makes a new key for it, which stays where it is.
+//! Certificate renewal over the cluster transport.
+//!
+//! A node authenticates with its current certificate, and the machine that holds the CA key
+//! ([`RenewalServer`]) signs a new one for the same identity. The node generates a fresh private
+//! key, which never leaves it.
 
 mod authority;
 
@@ -16,10 +18,10 @@ use std::path::PathBuf;
 use std::time::Duration;
 use threat::codec;
 
-/// The format of the messages.
+/// The wire format version.
 const FORMAT: u8 = 1;
 
-/// Time for a new certificate: a connection, and an answer before that is given up.
+/// Allows for connecting to the authority and for its response.
 const ASK_TIME: Duration = Duration::from_secs(10);
 
 #[derive(Serialize, Deserialize)]
@@ -29,48 +31,48 @@ struct Request {
 
 #[derive(Serialize, Deserialize)]
 enum Response {
-    /// The certificate, PEM.
+    /// The new certificate, in PEM.
     Renewed(String),
-    /// Why there is none.
+    /// The reason for the refusal.
     Refused(String),
 }
 
-/// Why there is no new certificate.
+/// A failure to renew the certificate.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The authority does not want to.
+    /// The certificate authority refused the request.
     #[error("it refuses: {0}")]
     Refused(String),
-    /// It was not reached, or what it gave is no certificate for the key.
+    /// The authority is unreachable, or its certificate is invalid for the key.
     #[error(transparent)]
     Link(#[from] LinkError),
-    /// Bytes that are no message.
+    /// A message cannot be encoded or decoded.
     #[error("not a message: {0}")]
     Codec(#[from] codec::Error),
-    /// The certificate is of no use here.
+    /// The new certificate has another identity or does not extend the validity.
     #[error("its certificate is for another node, or does not last longer")]
     Useless,
-    /// A file.
+    /// A certificate or key file cannot be read or written.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
 }
 
-/// What a node needs to renew its certificate.
+/// The client that renews a node's certificate.
 pub struct Renewal {
-    /// Where the authority is, and whom to believe.
+    /// The authority's address and the trusted CA certificates.
     pub tls: Tls,
-    /// The folder in which the new certificate is kept.
+    /// The directory that stores the renewed certificate.
     pub data: PathBuf,
 }
 
 impl Renewal {
-    /// In the last third of a certificate's life, gets a new one, keeps it, and shows it from then
-    /// on.
+    /// Once the certificate is in the last third of its lifetime, obtains a new one, persists it
+    /// and switches to it.
     ///
     /// # Errors
-    /// Any [`Error`]; the node goes on with what it has.
+    /// Returns an error if renewal fails. The node then keeps its current certificate.
     pub async fn renew(&self, fabric: &Fabric) -> Result<(), Error> {
         let (Some(address), Some(valid)) = (&self.tls.renew, fabric.valid()) else { return Ok(()) };
         let life = valid.end.duration_since(valid.start).unwrap_or_default();
@@ -84,7 +86,7 @@ impl Renewal {
             Response::Renewed(certificate) => certificate,
             Response::Refused(reason) => return Err(Error::Refused(reason)),
         };
-        // Any member could answer there: what does not help is not taken.
+        // Any member could respond at that address, so validate the certificate before using it.
         let authorities = read(&self.tls.authorities)?;
         accepted(&authorities, &certificate, clock::now())?;
         let new = Credentials::of_pem(&authorities, &certificate, &pair.key)?;

@@ -1,4 +1,4 @@
-//! Runs of playbooks: begun, answered, stopped and shown; and what a site says of responses.
+//! Operations on playbook runs and on the configuration of response integrations.
 
 use super::asking::unexpected;
 use super::{Cluster, Error, Outcome};
@@ -29,10 +29,10 @@ impl Cluster {
         }
     }
 
-    /// All runs that are known, the latest first.
+    /// Returns all playbook runs, newest first.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn runs(&self) -> Result<Vec<Brief>, Error> {
         match self.about_responses(&Ask::List).await? {
             Said::Runs(runs) => Ok(runs),
@@ -40,10 +40,10 @@ impl Cluster {
         }
     }
 
-    /// A run with its steps and what people are asked.
+    /// Returns a run with its steps and pending prompts.
     ///
     /// # Errors
-    /// [`Error::Declined`] when there is none, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
     pub async fn run_of(&self, id: &str) -> Result<Detail, Error> {
         match self.about_responses(&Ask::Show(id.to_owned())).await? {
             Said::Run(detail) => Ok(*detail),
@@ -51,10 +51,10 @@ impl Cluster {
         }
     }
 
-    /// Which playbook to run for a finding, and why, the best first.
+    /// Recommends playbooks for a finding, best first and with reasons.
     ///
     /// # Errors
-    /// [`Error::Declined`] when there is no such finding, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if there is no such finding, or [`Error::Unreachable`].
     pub async fn proposals(&self, finding: &str) -> Result<Vec<Proposal>, Error> {
         match self.about_responses(&Ask::Propose(finding.to_owned())).await? {
             Said::Proposals(proposals) => Ok(proposals),
@@ -62,10 +62,10 @@ impl Cluster {
         }
     }
 
-    /// What a playbook would do, if all goes well.
+    /// Returns the steps that a playbook would take if all of them succeed.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it cannot be run so, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if it cannot run with these inputs, or [`Error::Unreachable`].
     pub async fn plan_run(&self, begin: Begin) -> Result<Plan, Error> {
         match self.about_responses(&Ask::Plan(begin)).await? {
             Said::Plan(plan) => Ok(plan),
@@ -73,10 +73,10 @@ impl Cluster {
         }
     }
 
-    /// What a playbook would have done about past findings.
+    /// Replays a playbook against past findings without executing it.
     ///
     /// # Errors
-    /// As [`Self::plan_run`].
+    /// See [`Self::plan_run`].
     pub async fn replay_playbook(&self, replay: Replay) -> Result<Replayed, Error> {
         match self.about_responses(&Ask::Replay(replay)).await? {
             Said::Replayed(replayed) => Ok(replayed),
@@ -84,10 +84,10 @@ impl Cluster {
         }
     }
 
-    /// Which of two active playbooks succeeds more often.
+    /// Compares the success rates of two active playbooks.
     ///
     /// # Errors
-    /// [`Error::Declined`] when one is not active, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if either is not active, or [`Error::Unreachable`].
     pub async fn compare_playbooks(&self, names: [String; 2]) -> Result<[Arm; 2], Error> {
         match self.about_responses(&Ask::Compare(names)).await? {
             Said::Compared(arms) => Ok(arms),
@@ -95,12 +95,12 @@ impl Cluster {
         }
     }
 
-    /// Runs a playbook, for somebody; gives the id of the run.
+    /// Starts a playbook run on behalf of the user `by`, and returns its ID.
     ///
     /// # Errors
-    /// As [`Self::plan_run`].
+    /// See [`Self::plan_run`].
     pub async fn begin_run(&self, mut begin: Begin, by: &str) -> Result<String, Error> {
-        // One that is asked for at a second node, after a lost answer, begins once.
+        // A client-chosen ID makes a retry on another node idempotent.
         begin.id.get_or_insert_with(|| secret()[..12].to_owned());
         match self.about_responses(&Ask::Begin(begin, by.to_owned())).await? {
             Said::Begun(id) => Ok(id),
@@ -108,12 +108,12 @@ impl Cluster {
         }
     }
 
-    /// Answers a question of a run, for somebody.
+    /// Responds to a run's prompt on behalf of the user `by`.
     ///
     /// # Errors
-    /// [`Error::Declined`] when it is not asked any more, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if the prompt is not pending, or [`Error::Unreachable`].
     pub async fn answer_run(&self, run: &str, mut reply: Reply, by: &str) -> Result<(), Error> {
-        // An answer that is sent again must not be taken for one to the next question.
+        // Pin the prompt, so that a retry is not applied to the next one.
         if reply.question.is_none()
             && let [question] = &self.run_of(run).await?.questions[..]
         {
@@ -123,35 +123,35 @@ impl Cluster {
         self.about_responses(&Ask::Answer { run, reply, by }).await.map(drop)
     }
 
-    /// Stops a run and undoes what it did.
+    /// Stops a run and undoes its actions.
     ///
     /// # Errors
-    /// [`Error::Declined`] when there is none, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if there is no such run, or [`Error::Unreachable`].
     pub async fn stop_run(&self, run: &str, by: &str) -> Result<(), Error> {
         let ask = Ask::Stop { run: run.to_owned(), by: by.to_owned() };
         self.about_responses(&ask).await.map(drop)
     }
 
-    /// Stops all responses, or lets them go on.
+    /// Sets or clears the emergency stop for all responses.
     ///
     /// # Errors
-    /// As [`Cluster::propose`].
+    /// See [`Cluster::propose`].
     pub async fn stop_responses(&self, stopped: bool) -> Result<Outcome, Error> {
         self.set_flag(STOPPED, stopped.then_some("1")).await
     }
 
-    /// Whether all responses are stopped.
+    /// Returns whether the emergency stop is set.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn are_responses_stopped(&self) -> Result<bool, Error> {
         Ok(self.flags(true).await?.1.contains_key(STOPPED))
     }
 
-    /// Says what responses act with and what they may do, in the place of what was said before.
+    /// Replaces the configuration of response integrations and their permitted actions.
     ///
     /// # Errors
-    /// [`Error::Declined`] with what is wrong, [`Error::NoAnswer`].
+    /// Returns [`Error::Declined`] if it is invalid, or [`Error::Unreachable`].
     pub async fn configure_responses(&self, text: &[u8]) -> Result<(), Error> {
         let known = self.documents().await?.get(RESPONSE_CONFIG).map(|view| view.version);
         self.give(RESPONSE_CONFIG, known, text).await

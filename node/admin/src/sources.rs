@@ -1,4 +1,4 @@
-//! What a cluster has judged of a log that is sent to it.
+//! Queries how much of a log a cluster has already analyzed.
 
 use super::Cluster;
 use super::asking::NODE_TIME;
@@ -10,20 +10,20 @@ use store::LedgerEntry;
 use threat::Text;
 use tokio::task::JoinSet;
 
-/// What has verdicts of a source.
+/// The analyzed portion of a source.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Judged {
-    /// Events.
+    /// The number of events analyzed.
     pub events: u64,
-    /// No event from here on.
+    /// The offset from which no event has been analyzed.
     pub end: u64,
-    /// Nodes that answered.
+    /// The number of nodes that responded.
     pub nodes: usize,
 }
 
 impl Cluster {
-    /// Asks nodes what they have judged of a source. Who does not answer is left out of `nodes`, so
-    /// that a question about another source does not wait for it again.
+    /// Queries the nodes' ledgers for `source`. Unresponsive nodes are removed from `nodes`, so
+    /// that later queries do not wait for them again.
     pub async fn judged(&self, nodes: &mut Vec<String>, source: &str) -> Judged {
         let mut asking = JoinSet::new();
         for address in nodes.iter().cloned() {
@@ -44,7 +44,8 @@ impl Cluster {
     }
 }
 
-/// Several nodes may have the same of a workload, as copies, or one what came after another's.
+/// Sums ledger entries. Nodes may hold overlapping replicas of a workload's range, which count
+/// once, or consecutive ranges.
 fn sum(mut entries: Vec<LedgerEntry>) -> Judged {
     entries.sort_by(|a, b| (&a.source, a.start, b.end).cmp(&(&b.source, b.start, a.end)));
     let mut all = Judged::default();
@@ -75,7 +76,7 @@ mod tests {
             verdicts: [0; 32],
         };
         let told = [
-            // A copy that is behind, what it is of, and what another owner judged after it.
+            // A lagging replica, its original, and the range that the next owner analyzed.
             entry("1/log", 0, 50, 5),
             entry("1/log", 0, 80, 8),
             entry("1/log", 80, 90, 1),

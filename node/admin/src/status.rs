@@ -11,27 +11,29 @@ use std::time::Duration;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// Pause between requests to a member that is behind the leader.
+/// The interval between requests to a member that lags behind the leader.
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// A member's status with its release.
 #[derive(Clone, Debug, Serialize)]
 pub struct MemberStatus {
-    /// Its own status, except that `serving` is false if it does not apply the control log.
+    /// The member's own status, except that `serving` is false if it is not applying the control
+    /// log.
     #[serde(flatten)]
     pub status: NodeStatus,
-    /// The version of its program; none for releases that do not advertise it.
+    /// The member's release, or `None` for releases that do not advertise it.
     pub release: Option<String>,
-    /// The feature level that it supports; none if it did not answer that request.
+    /// The feature level that the member supports, or `None` if that request failed.
     pub feature_level: Option<Level>,
 }
 
 impl Cluster {
-    /// Returns the status of each member. A member that is behind the leader and makes no progress
-    /// is reported as not serving, whatever it says itself: older releases always claim to serve.
+    /// Returns each member's status. A member that lags behind the leader and makes no progress is
+    /// reported as not serving regardless of its own claim, because older releases always claim to
+    /// serve.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn member_statuses(&self) -> Result<Answers<MemberStatus>, Error> {
         let answers = self.statuses().await?;
         let leaders = answers.values().flatten().filter(|s| s.role == "leader" && s.durable);
@@ -60,7 +62,7 @@ async fn check(fabric: &Fabric, mut status: NodeStatus, committed: u64) -> Membe
     MemberStatus { status, release, feature_level }
 }
 
-/// Returns when the member has applied more than it had in `before`.
+/// Waits until the member's applied index exceeds that in `before`.
 async fn advances(fabric: &Fabric, before: &NodeStatus) {
     let has_advanced = |now: NodeStatus| now.applied > before.applied;
     while !status(fabric, &before.address, false).await.is_ok_and(has_advanced) {

@@ -1,48 +1,47 @@
-//! A whole cluster in one look: regions and workloads, what each node does, and who hears whom.
+//! A cluster overview from one round of queries: regions, workloads, Raft roles and link health.
 
 use super::picture::Picture;
 use super::regions::status;
 use super::{Cluster, Error, RegionsStatus};
 use std::collections::BTreeMap;
 
-/// A cluster as its nodes see it.
+/// The state of a cluster as its nodes report it.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Survey {
-    /// Regions and workloads.
     pub regions: RegionsStatus,
     /// The members, by name.
     pub members: BTreeMap<String, Seat>,
-    /// The greatest term that a node knows of.
+    /// The highest Raft term that any node reports.
     pub term: u64,
 }
 
-/// A member.
+/// One member in a cluster overview.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Seat {
-    /// Its region.
     pub region: String,
-    /// Whether it votes.
+    /// Whether the member is a voter.
     pub votes: bool,
-    /// What it says of itself; nothing from one that does not answer.
+    /// The member's own report, or `None` if it is unreachable.
     pub says: Option<Says>,
 }
 
-/// What a node says of itself.
+/// A node's report of its own state.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Says {
     /// `leader`, `follower`, `candidate`, `learner` or `stopped`.
     pub role: String,
-    /// The last index that it has applied.
+    /// The node's applied index.
     pub applied: u64,
-    /// How long ago it last heard of the others, in milliseconds, by name; none if never.
+    /// The age in milliseconds of each peer's last heartbeat, by name. `None` if there has been
+    /// none.
     pub heard_ms: BTreeMap<String, Option<u64>>,
 }
 
 impl Cluster {
-    /// Asks all nodes once.
+    /// Queries every node once.
     ///
     /// # Errors
-    /// [`Error::NoAnswer`].
+    /// Returns [`Error::Unreachable`] if no node responds.
     pub async fn survey(&self) -> Result<Survey, Error> {
         let picture = Picture::take(self).await?;
         let there = || picture.answers().values().flatten().map(|(status, _)| status);

@@ -1,4 +1,4 @@
-//! Threats as analysts see and triage them.
+//! Queries and triage of findings on a node, and their JSON representation.
 
 use super::asking::{ask, unexpected};
 use super::{Error, Node};
@@ -10,26 +10,26 @@ use std::time::Duration;
 use text::visible;
 use threat::{Severity, Text, ThreatId};
 
-/// How long a node may take to look through its threats, or to write.
+/// The time allowed for a node to scan its findings or write an update.
 const NODE_TIME: Duration = Duration::from_secs(5);
 
-/// Ids of an ambiguous beginning that are named.
+/// The number of matches listed for an ambiguous ID prefix.
 const NAMED: u32 = 16;
 
-/// The threats that match a query, and their number.
+/// The findings that match a query, with counts.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct ThreatList {
-    /// Who knows them: a node, or a folder of state.
+    /// The node or local store that served the query.
     pub node: String,
-    /// All that are known there.
+    /// The total number of findings it holds.
     pub known: u64,
-    /// All that the query asks for.
+    /// The number of findings that match the query.
     pub matching: u64,
-    /// Those of them that were wanted, the most severe first.
+    /// The requested matches, most severe first.
     pub records: Vec<Record>,
 }
 
-/// The effect of an analyst's changes to a threat, in words.
+/// Describes the changes that a triage update would make.
 pub fn changes(r: &Record, said: &Said) -> Vec<String> {
     let handling = r.handling().cloned().unwrap_or_default();
     let mut all = Vec::new();
@@ -58,7 +58,7 @@ pub fn changes(r: &Record, said: &Said) -> Vec<String> {
     all
 }
 
-/// The ids that begin as somebody typed.
+/// Returns the range of IDs that match an ID or prefix.
 pub(super) fn ids(named: &FindingRef) -> (ThreatId, ThreatId) {
     match named {
         FindingRef::Id(id) => (*id, *id),
@@ -67,18 +67,18 @@ pub(super) fn ids(named: &FindingRef) -> (ThreatId, ThreatId) {
                 let rest = fill.repeat(32usize.saturating_sub(digits.len()));
                 format!("{digits}{rest}").parse()
             };
-            // They are hexadecimal digits.
+            // Parsing cannot fail, because the prefix is hexadecimal.
             (filled("0").unwrap_or(ThreatId(0)), filled("f").unwrap_or(ThreatId(u128::MAX)))
         }
     }
 }
 
-/// A query for the threats that begin as somebody typed.
+/// Returns a query for the findings that match an ID or prefix.
 pub(super) fn query(named: &FindingRef) -> Query {
     Query { ids: ids(named), most: NAMED, ..Query::default() }
 }
 
-/// The one threat of a list that [`query`] asked for.
+/// Extracts the single result of a [`prefix_query`].
 pub(super) fn only(list: ThreatList, named: &FindingRef) -> Result<Record, Error> {
     let (matching, known, node) = (list.matching, list.known, list.node);
     let text = match named {
@@ -94,26 +94,27 @@ pub(super) fn only(list: ThreatList, named: &FindingRef) -> Result<Record, Error
 }
 
 impl Node {
-    /// The threats that match a query, page by page, at most [`Query::most`].
+    /// Returns up to [`Query::most`] findings that match `query`, fetching as many pages as needed.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the node cannot be reached or rejects the request.
     pub async fn threats(&self, query: Query) -> Result<ThreatList, Error> {
         self.pages(query, ControlRequest::Threats).await
     }
 
-    /// The same of the threats that an analyst classified.
+    /// Like [`Self::list_findings`], but only for findings that an analyst has classified.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the node cannot be reached or rejects the request.
     pub async fn labelled(&self, query: Query) -> Result<ThreatList, Error> {
         self.pages(query, ControlRequest::Labelled).await
     }
 
-    /// The same of the threats that the records of a log tell of which begin at `start` or later.
+    /// Like [`Self::list_findings`], but only for findings from records of `source` at offset
+    /// `start` or later.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the node cannot be reached or rejects the request.
     pub(super) async fn found_in(
         &self,
         source: u64,
@@ -150,20 +151,19 @@ impl Node {
         }
     }
 
-    /// Stores an analyst's changes to a threat; returns the threat as it then is on the node's
-    /// disk.
+    /// Applies a triage update, and returns the finding as persisted on the node's disk.
     ///
     /// # Errors
-    /// Any [`Error`]. After [`Error::OutcomeUnknown`] it is safe to repeat the request.
+    /// Fails if the node rejects the update. After [`Error::OutcomeUnknown`], it is safe to retry.
     pub async fn handle(&self, id: ThreatId, said: &Said) -> Result<Record, Error> {
         self.triage(&ControlRequest::Handle { id, said: Box::new(said.clone()) }).await
     }
 
-    /// Applies a change unless any node has conditionally changed the finding since it was `seen`.
-    /// Returns none in that case.
+    /// Applies a triage update unless any node has conditionally changed the finding since it was
+    /// `seen`. Returns `None` in that case.
     ///
     /// # Errors
-    /// As [`Self::handle`].
+    /// See [`Self::triage`].
     pub async fn handle_if(&self, seen: Record, said: &Said) -> Result<Option<Record>, Error> {
         let request =
             ControlRequest::HandleIf { seen: Box::new(seen), said: Box::new(said.clone()) };

@@ -1,20 +1,20 @@
-//! Moving a workload by hand.
+//! Manual workload moves.
 
 use super::picture::Picture;
 use super::{Cluster, Error, MovePlan, Moved};
 use regions::control_log::{Command, Refusal};
 
-/// How often a move is planned again that was overtaken by another.
+/// The number of attempts for a move that races with another placement change.
 const TRIES: usize = 4;
 
-/// What has to be asked of the log, each with its words.
+/// Control log commands, each with its description.
 type Steps = Vec<(String, Command)>;
 
 impl Cluster {
-    /// What giving a workload to the node of this name would do.
+    /// Plans moving a workload to the named node.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::Declined`], [`Error::NoAnswer`].
+    /// Returns [`Error::Unknown`], [`Error::Declined`] or [`Error::Unreachable`].
     pub async fn plan_move(&self, workload: u32, to: &str) -> Result<MovePlan, Error> {
         let picture = Picture::take(self).await?;
         let steps = first_steps(&picture, workload, to)?;
@@ -22,14 +22,14 @@ impl Cluster {
         Ok(MovePlan { steps, ..MovePlan::default() })
     }
 
-    /// Gives a workload to the node of this name, whose region becomes its home, and waits until
-    /// that node acts for it.
+    /// Moves a workload to the named node, whose region becomes its home, and waits until it is
+    /// active there.
     ///
-    /// Once its home is another, the leader may bring it there before this does: what is left is
-    /// then looked at anew.
+    /// Once the home region has changed, the leader may move the workload first. The remaining
+    /// steps are then planned again.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails as [`Self::plan_move`] does, or if a step cannot be committed.
     pub async fn move_workload(&self, workload: u32, to: &str) -> Result<Moved, Error> {
         let mut picture = Picture::take(self).await?;
         first_steps(&picture, workload, to)?;
@@ -56,7 +56,7 @@ impl Cluster {
     }
 }
 
-/// The steps to a node of this name, which does not own the workload yet.
+/// Returns the steps of a move, or an error if the named node already owns the workload.
 fn first_steps(picture: &Picture, workload: u32, to: &str) -> Result<Steps, Error> {
     let steps = steps(picture, workload, picture.by_name(to)?)?;
     if steps.is_empty() {
@@ -81,7 +81,7 @@ fn steps(picture: &Picture, number: u32, to: u64) -> Result<Steps, Error> {
     let mut steps = Vec::new();
     let (home, epoch) = (&known.home, known.epoch);
     if home != region {
-        // Where it was at home its state is.
+        // The old home becomes the failover region, because it holds the workload's state.
         let command = Command::RehomeWorkload {
             workload: number,
             home: region.into(),

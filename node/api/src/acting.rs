@@ -1,4 +1,4 @@
-//! What is done with actors.
+//! Endpoint for actor commands.
 
 use super::Shared;
 use super::body::Object;
@@ -11,20 +11,20 @@ use serde::Deserialize;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// What is to be done with an actor.
+/// A command for one actor.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Acting {
-    /// The node.
+    /// The name of the node that runs the actor.
     #[schema(example = "eu-1")]
     node: String,
-    /// Its path, as `/api/v1/actors` has it.
+    /// The actor's path, as listed by `/api/v1/actors`.
     #[schema(example = "node/detection/shard[0]/detectors/forest")]
     path: String,
-    /// What: `suspend` holds messages for it back, `resume` lets them go, `restart` has its
-    /// supervisor start it again, `stop` leaves it ended until `start`.
+    /// The command: `suspend` queues the actor's messages, `resume` delivers them, `restart` makes
+    /// its supervisor restart it, and `stop` keeps it stopped until `start`.
     act: Act,
-    /// Why: it is for the audit log, which notes what is sent.
+    /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
     #[allow(dead_code, reason = "it is noted with all that is sent")]
     reason: Option<String>,
@@ -32,7 +32,7 @@ pub struct Acting {
 
 /// Suspend, resume, restart, stop or start an actor
 ///
-/// What would end the node is refused.
+/// Commands that would terminate the node are rejected.
 #[utoipa::path(
     post,
     path = "/api/v1/actors/acts",

@@ -1,5 +1,5 @@
-//! Who may sign in and what was changed, as it is agreed on: by a cluster, or by one process with
-//! itself.
+//! The API's access to the control log, which holds users, credentials and the audit log. The log
+//! is either replicated by a cluster or local to one process.
 
 use super::problem::Problem;
 use admin::Error;
@@ -10,23 +10,23 @@ use regions::control_log::{Client, Command, ControlLog, Reply, Request};
 use std::sync::Mutex;
 use threat::lock;
 
-/// A node that has heard of no other for so long is cut off, or removed: nodes tell each other
-/// twice a second that they are there.
+/// A node that has had no heartbeat for this long is partitioned or has been removed. Nodes send
+/// heartbeats twice a second.
 const SILENT_MS: u64 = 10_000;
 
-/// Where the control log is.
+/// A handle to the replicated or process-local control log.
 pub enum Agreement {
-    /// A cluster has it.
+    /// The Raft-replicated log of a cluster.
     Cluster(View),
-    /// It is here alone, and ends with the process.
+    /// An in-memory log that is lost when the process exits.
     Alone(Box<Mutex<ControlLog>>),
 }
 
 impl Agreement {
-    /// Reads what is known here.
+    /// Runs `query` on the local state of the control log.
     ///
     /// # Errors
-    /// 503 when the node is about to end.
+    /// Returns 503 if the node is shutting down.
     pub fn read<R>(&self, look: impl FnOnce(&ControlLog) -> R) -> Result<R, Problem> {
         match self {
             Self::Cluster(view) => view.read(look).ok_or_else(ending),
@@ -34,7 +34,7 @@ impl Agreement {
         }
     }
 
-    /// How the node is, if it is one of a cluster.
+    /// Returns the node's status, or `None` in standalone mode.
     pub fn status(&self) -> Option<NodeStatus> {
         match self {
             Self::Cluster(view) => view.status(),
@@ -42,8 +42,8 @@ impl Agreement {
         }
     }
 
-    /// Whether this process answers, and keeps what it is told. One that was removed does neither,
-    /// and may not know it: it only hears of nobody any more.
+    /// Returns `(serving, durable)`: whether the node serves requests, and whether writes are
+    /// durable. A removed node may not know of its removal; it only stops receiving heartbeats.
     pub fn lights(&self) -> (bool, bool) {
         match self {
             Self::Cluster(view) => {
@@ -59,8 +59,8 @@ impl Agreement {
         }
     }
 
-    /// How long ago this node last heard of the member that it has not heard of for longest, in
-    /// milliseconds; nothing while it never heard of one.
+    /// Returns the age in milliseconds of the oldest last heartbeat among the members, or `None` if
+    /// some member has never been reached.
     pub fn staleness(&self) -> Option<u64> {
         match self {
             Self::Cluster(view) => {
@@ -71,10 +71,10 @@ impl Agreement {
         }
     }
 
-    /// Has a command agreed on.
+    /// Proposes `command` and waits for it to commit.
     ///
     /// # Errors
-    /// 409 with the reason when it is refused, 503 when its outcome is unknown.
+    /// Returns 409 with the reason if the command is rejected, and 503 if its outcome is unknown.
     pub async fn propose(&self, command: Command) -> Result<Reply, Problem> {
         let reply = match self {
             Self::Cluster(view) => view

@@ -1,4 +1,4 @@
-//! What holds for every request and every answer: time, headers, and errors of one form.
+//! Middleware applied to every request: timeouts, security headers and uniform error responses.
 
 use super::limits::REQUEST_TIME;
 use super::problem::{PROBLEM, Problem};
@@ -11,11 +11,11 @@ use axum::http::{StatusCode, Uri};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 
-/// Bytes of an error that the framework tells.
+/// Maximum length of a framework error message that is passed on to the client.
 const TOLD_BYTES: usize = 4 << 10;
 
-/// What every answer has unless its handler says otherwise. Pages load what they need from here
-/// alone, and nobody shows them within others.
+/// Headers added to every response unless its handler sets them. Pages may load resources only from
+/// this origin and cannot be framed.
 const HEADERS: [(HeaderName, &str); 6] = [
     (header::CACHE_CONTROL, "no-store"),
     (
@@ -29,7 +29,8 @@ const HEADERS: [(HeaderName, &str); 6] = [
     (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
 ];
 
-/// Limits the time of a request, counts refusals at limits, and adds the common headers.
+/// Applies the request timeout, counts rate-limit and size-limit rejections, and adds the common
+/// headers.
 pub async fn answer(State(losses): State<Losses>, request: Request, next: Next) -> Response {
     let limit = if is_upload(request.uri().path()) { UPLOAD_TIMEOUT } else { REQUEST_TIME };
     let done = tokio::time::timeout(limit, next.run(request)).await;
@@ -52,7 +53,8 @@ pub async fn answer(State(losses): State<Losses>, request: Request, next: Next) 
     response
 }
 
-/// An error of the framework, as of a body that is no JSON, as a [`Problem`]. Pages stay pages.
+/// Converts a plain-text framework error, such as a JSON rejection, into a [`Problem`]. JSON and
+/// HTML responses pass through.
 async fn in_form(response: Response) -> Response {
     let status = response.status();
     let is_text = response.headers().get(header::CONTENT_TYPE).is_none_or(|kind| {
@@ -67,7 +69,7 @@ async fn in_form(response: Response) -> Response {
     Problem::new(status, &*text).into_response()
 }
 
-/// For paths that are not there.
+/// Returns 404 for unknown paths.
 pub async fn nothing(uri: Uri) -> Problem {
     let detail = format!("there is nothing at {}", uri.path());
     Problem::new(StatusCode::NOT_FOUND, detail)

@@ -1,4 +1,4 @@
-//! What people and programs changed.
+//! The audit log endpoint and the node's local audit file.
 
 use super::Shared;
 use super::problem::Problem;
@@ -12,32 +12,33 @@ use std::sync::{Arc, Mutex};
 use threat::lock;
 use utoipa::{IntoParams, ToSchema};
 
-/// Which entries are wanted.
+/// Selects the audit entries to return.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct After {
-    /// The number of the last entry that is known.
+    /// Return only entries with a higher number than this.
     #[serde(default)]
     after: u64,
 }
 
-/// Entries of the audit log.
+/// A range of audit entries.
 #[derive(Serialize, ToSchema)]
 pub struct Entries {
-    /// The hash that the first entry follows.
+    /// The hash that precedes the first entry.
     before: String,
-    /// In their order.
+    /// The entries, oldest first.
     entries: Vec<Line>,
-    /// How many there ever were: the latest thousand are here, all in the files of nodes.
+    /// The total number of entries ever written. The API serves the latest 1,000; the nodes' audit
+    /// files hold all of them.
     count: u64,
 }
 
 /// Read the audit log
 ///
-/// Each change, from before it was made. `hash` is the BLAKE3 hash of the hash before it, the time
-/// in microseconds as eight bytes, and `who`, `what` and `detail`, each after its length as four
-/// bytes; the lowest byte is the first.
+/// Every change is recorded before it is applied. `hash` is the BLAKE3 hash of the previous hash,
+/// the time in microseconds as eight bytes, and the `who`, `what` and `detail` fields, each
+/// prefixed with its length as four bytes. Integers are little-endian.
 #[utoipa::path(
     get,
     path = "/api/v1/audit",
@@ -58,7 +59,7 @@ pub async fn audit(
     })?))
 }
 
-/// Why the node cannot write its audit file, while it cannot.
+/// The current error writing the audit file, if any.
 #[derive(Default)]
 pub struct FileProblem(Mutex<Option<String>>);
 
@@ -80,7 +81,8 @@ impl Reporter for FileProblem {
 }
 
 impl Shared {
-    /// Tells what was changed since the last look, and keeps it in the file of this node.
+    /// Appends the entries after `last_number` to the node's audit file and publishes them to event
+    /// streams.
     pub(super) fn follow_audit(&self, known: &mut u64) {
         let new = self.agreement.read(|log| {
             let (_, entries) = log.audit().after(*known);
@@ -91,7 +93,7 @@ impl Shared {
         if let Some(file) = &self.kept_audit
             && let Err(error) = file.add(&new)
         {
-            // It is tried again with all that is new by then.
+            // The next poll retries, together with any newer entries.
             return self.audit_file_problem.set(Some(error.to_string()));
         }
         self.audit_file_problem.set(None);

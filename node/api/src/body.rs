@@ -1,4 +1,4 @@
-//! What comes with a request.
+//! Helpers for reading and deserializing request bodies.
 
 use super::limits::BODY_TIME;
 use super::problem::Problem;
@@ -10,13 +10,13 @@ use serde_json::{Map, Value, from_value};
 use threat::ThreatId;
 use tokio::time::timeout;
 
-/// Digits of the id of a finding.
+/// The number of hex digits in a finding ID.
 const ID_DIGITS: usize = 32;
 
-/// A body of at most so many bytes, once it is there.
+/// Buffers a request body of at most `limit` bytes.
 ///
 /// # Errors
-/// 408 for one that does not come, 413 for a longer one.
+/// Returns 408 if the body does not arrive in time, and 413 if it is too large.
 pub async fn whole(body: Body, limit: usize) -> Result<Bytes, Problem> {
     match timeout(BODY_TIME, to_bytes(body, limit)).await {
         Ok(Ok(bytes)) => Ok(bytes),
@@ -31,7 +31,8 @@ pub async fn whole(body: Body, limit: usize) -> Result<Bytes, Problem> {
     }
 }
 
-/// A JSON object. Types with named fields would take an array as well, by the order of the fields.
+/// Deserializes `T` from a JSON object only. Serde structs would otherwise also accept an array of
+/// their fields in order.
 #[derive(Clone, Debug)]
 pub struct Object<T>(pub T);
 
@@ -42,7 +43,7 @@ impl<'de, T: DeserializeOwned> Deserialize<'de> for Object<T> {
     }
 }
 
-/// Whole ids of findings: the beginning of one would be read as another.
+/// Deserializes full finding IDs. Prefixes are rejected because they would parse as a different ID.
 pub fn ids<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Vec<ThreatId>, D::Error> {
     let all = Vec::<String>::deserialize(deserializer)?;
     let read = |id: &String| {

@@ -1,4 +1,4 @@
-//! Bundles of models and playbooks: listed, uploaded, and taken further or back.
+//! Endpoints to list, upload, promote and roll back model bundles and playbooks.
 
 use super::Shared;
 use super::body::Object;
@@ -13,7 +13,7 @@ use serde_json::{Map, Value, json};
 use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
-/// List bundles of models and playbooks
+/// List model bundles and playbooks
 #[utoipa::path(
     get,
     path = "/api/v1/bundles",
@@ -40,36 +40,37 @@ pub async fn bundles(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Prob
     })))
 }
 
-/// What was done, or would be.
+/// A change that was applied or planned.
 #[derive(Serialize, ToSchema)]
 pub struct Step {
-    /// Whether it was only planned.
+    /// Whether this was a dry run.
     plan: bool,
-    /// What it is, in words.
+    /// A description of the change.
     what: String,
 }
 
-/// How a bundle is taken in.
+/// Options for a bundle upload.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Registration {
-    /// Take it to shadow, canary and activation by itself, as far as the evidence allows.
+    /// Promote the bundle automatically through shadow, canary and activation, as far as the
+    /// evidence allows.
     #[serde(default)]
     auto: bool,
 }
 
-/// A bundle that nodes know.
+/// A registered bundle.
 #[derive(Serialize, ToSchema)]
 pub struct Registered {
-    /// Its version.
+    /// The version assigned to the bundle.
     version: u64,
 }
 
-/// Upload a bundle of models
+/// Upload a model bundle
 ///
-/// The body is a file that `watchfire train` made. A node tests it, then all get it. No node uses
-/// it yet.
+/// The body is a file created by `watchfire train`. One node validates it, then all nodes fetch it.
+/// The bundle is not activated.
 #[utoipa::path(
     post,
     path = "/api/v1/bundles",
@@ -88,37 +89,37 @@ pub async fn register(
     Ok((StatusCode::CREATED, Json(Registered { version })))
 }
 
-/// How far a bundle is to be.
+/// The rollout stage of a bundle.
 #[derive(Clone, Copy, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 enum Stage {
-    /// Nodes judge some of their events with it, without effect.
+    /// Nodes score a sample of their events with the bundle, without acting on the results.
     Shadow,
-    /// One region uses it.
+    /// One region uses the bundle.
     Canary,
-    /// All regions use it.
+    /// All regions use the bundle.
     Active,
-    /// None uses it any more.
+    /// The bundle is withdrawn from all regions.
     RolledBack,
 }
 
-/// A step of a bundle.
+/// A request to move a bundle to another stage.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewStage {
-    /// How far it is to be.
+    /// The target stage.
     stage: Stage,
     /// The canary region.
     region: Option<String>,
-    /// Why: it is kept with the step.
+    /// The reason, stored in the bundle's history.
     #[serde(default)]
     reason: String,
-    /// Say what would be done, and change nothing.
+    /// Dry run: describe the change without applying it.
     #[serde(default)]
     plan: bool,
 }
 
-/// Take a bundle further, or back
+/// Promote or roll back a bundle
 #[utoipa::path(
     put,
     path = "/api/v1/bundles/{version}/stage",
@@ -182,8 +183,8 @@ pub async fn playbooks(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Pr
 
 /// Publish a playbook
 ///
-/// The body is a CACAO 2.0 document. All nodes store it beside earlier versions; the one that is
-/// active stays so.
+/// The body is a CACAO 2.0 document. All nodes store it alongside earlier versions. The active
+/// version does not change.
 #[utoipa::path(
     post,
     path = "/api/v1/playbooks",
@@ -200,22 +201,22 @@ pub async fn publish(
     Ok((StatusCode::CREATED, Json(published)))
 }
 
-/// A version that is to be active.
+/// A request to activate a playbook version.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Activation {
-    /// Which.
+    /// The version to activate.
     version: u64,
-    /// Say what would be done, and change nothing.
+    /// Dry run: describe the change without applying it.
     #[serde(default)]
     plan: bool,
-    /// Why: it is for the audit log, which notes what is sent.
+    /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
     #[allow(dead_code, reason = "it is noted with all that is sent")]
     reason: Option<String>,
 }
 
-/// Activate a version of a playbook
+/// Activate a playbook version
 #[utoipa::path(
     put,
     path = "/api/v1/playbooks/{name}/active",

@@ -6,34 +6,33 @@ use serde_json::json;
 use std::ops::RangeInclusive;
 use utoipa::ToSchema;
 
-/// Seeds of a run: as many as an hour of the virtual world has on one thread.
+/// The permitted seeds per run. The maximum takes about an hour on one thread in the virtual world.
 pub const SEEDS: RangeInclusive<u64> = 1..=10_000;
 
-/// Minutes of a run. Who wants more has a machine for it, and the command line.
+/// The permitted time limits in minutes. Longer runs belong on a dedicated machine, using the CLI.
 pub const MINUTES: RangeInclusive<u16> = 1..=60;
 
-/// Runs that are kept: some weeks of a team that tries something every day.
+/// The number of runs retained: several weeks of daily use.
 pub const KEPT: usize = 50;
 
-/// Bytes of their reports: as many as 50 runs have that all fail.
+/// The total size of retained reports: enough for 50 runs that all fail.
 pub const KEPT_BYTES: u64 = 256 << 20;
 
-/// A run has one of so many threads of a machine, and one at least; detection goes before it in any
-/// case.
+/// A run gets one in this many of the machine's threads, and at least one. Detection always has
+/// priority.
 pub const SHARE: usize = 4;
 
-/// Where a simulated cluster is.
+/// The environment that a simulated cluster runs in.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum World {
-    /// Models of nodes, in virtual time.
+    /// Abstract models of nodes, in virtual time.
     Virtual,
-    /// The real parts of nodes, on simulated links and disks.
+    /// Real node components, on simulated links and disks.
     InProcess,
 }
 
 impl World {
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Virtual => "virtual",
@@ -42,36 +41,36 @@ impl World {
     }
 }
 
-/// An experiment that comes with the program.
+/// A built-in experiment.
 #[derive(Clone, Debug, Serialize, ToSchema)]
 pub struct Known {
-    /// Its name.
+    /// The experiment's name.
     #[schema(example = "leader-loss")]
     pub name: String,
-    /// What it is for.
+    /// A description of the experiment.
     pub about: String,
-    /// Where it can run, the usual first.
+    /// The worlds that the experiment supports. The first is the default.
     pub worlds: Vec<World>,
 }
 
-/// What somebody wants to run.
+/// A request to run an experiment.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Wanted {
     /// The name of the experiment.
     #[schema(example = "leader-loss")]
     pub experiment: String,
-    /// Where; without it, where it usually runs.
+    /// The world to run in. Defaults to the experiment's first world.
     pub world: Option<World>,
     /// The first seed.
     #[serde(default = "Wanted::first")]
     #[schema(minimum = 1, default = 1)]
     pub first: u64,
-    /// How many seeds.
+    /// The number of seeds.
     #[serde(default = "Wanted::seeds")]
     #[schema(minimum = 1, maximum = 10_000, default = 100)]
     pub seeds: u64,
-    /// After how many minutes it ends at the latest.
+    /// The time limit in minutes.
     #[serde(default = "Wanted::minutes")]
     #[schema(minimum = 1, maximum = 60, default = 10)]
     pub minutes: u16,
@@ -90,16 +89,16 @@ impl Wanted {
         10
     }
 
-    /// One as it is proposed.
+    /// Creates a request with default parameters.
     pub fn usual(experiment: &str) -> Self {
         let (first, seeds, minutes) = (Self::first(), Self::seeds(), Self::minutes());
         Self { experiment: experiment.to_owned(), world: None, first, seeds, minutes }
     }
 
-    /// Where it runs, and its seeds as the command line takes them.
+    /// Validates the request. Returns the world and the seed range in CLI syntax.
     ///
     /// # Errors
-    /// [`Error::Wrong`].
+    /// Returns [`Error::Invalid`] if the experiment, world or a parameter is not permitted.
     pub fn check(&self, known: &[Known]) -> Result<(World, String), Error> {
         let wrong = |what: String| Err(Error::Wrong(what));
         let Some(experiment) = known.iter().find(|known| known.name == self.experiment) else {
@@ -123,99 +122,99 @@ impl Wanted {
     }
 }
 
-/// What did not hold.
+/// An invariant violation.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Broken {
-    /// The invariant.
+    /// The invariant's ID.
     #[schema(example = "R2")]
     pub invariant: String,
-    /// What it says.
+    /// The statement of the invariant.
     pub says: String,
-    /// Seconds into the run.
+    /// The time of the violation, in seconds since the start of the run.
     pub seconds: f64,
-    /// What happened instead.
+    /// A description of the violation.
     pub what: String,
 }
 
-/// A seed of which there is a report.
+/// The report for one seed.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Report {
-    /// Which.
+    /// The seed.
     pub seed: u64,
     /// `pass`, `fail` or `inconclusive`.
     pub verdict: String,
-    /// What did not hold.
+    /// The invariant violation, if any.
     pub broken: Option<Broken>,
-    /// Why it says nothing, if it does.
+    /// The reasons for an inconclusive result.
     pub doubts: Vec<String>,
-    /// What the latest replay said.
+    /// The output of the latest replay.
     #[serde(default)]
     pub replay: Option<String>,
 }
 
-/// How far a run is.
+/// The progress of a run.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, ToSchema)]
 pub struct Far {
     /// Seeds that passed.
     pub passed: u64,
     /// Seeds that broke an invariant.
     pub failed: u64,
-    /// Seeds that say nothing.
+    /// Seeds with an inconclusive result.
     pub inconclusive: u64,
-    /// What all of them say, once it is over.
+    /// The overall verdict, once the run has finished.
     pub verdict: Option<String>,
-    /// Reports of seeds that failed, the first that passed, and the first that says nothing.
+    /// Reports for the failed seeds, the first passing seed and the first inconclusive one.
     #[serde(default)]
     pub reports: Vec<Report>,
 }
 
 impl Far {
-    /// What a line of `watchfire simulate run` says, if it does.
+    /// Parses a progress line printed by `watchfire simulate run`.
     pub fn read(line: &str) -> Option<Self> {
         let mut said: serde_json::Value = serde_json::from_str(line).ok()?;
-        // To a program `reports` are the files, and here what they say.
+        // In the CLI's output, `reports` lists file names and `runs` holds their content.
         said["reports"] = said.get_mut("runs").map_or_else(|| json!([]), serde_json::Value::take);
         serde_json::from_value(said).ok()
     }
 
-    /// Seeds that are done.
+    /// Returns the number of finished seeds.
     pub const fn done(&self) -> u64 {
         self.passed + self.failed + self.inconclusive
     }
 }
 
-/// An experiment that somebody ran.
+/// A run of an experiment.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Run {
-    /// Its number on this node.
+    /// The run's number on this node.
     pub number: u32,
-    /// What was asked for.
+    /// The request that started the run.
     pub asked: Wanted,
-    /// Who asked.
+    /// The user that started the run.
     pub by: String,
-    /// When it began.
+    /// The start time.
     pub began: String,
-    /// Whether it still runs.
+    /// Whether the run is in progress.
     pub running: bool,
-    /// Why it ended before its last seed, if it did.
+    /// The reason that the run ended before its last seed, if it did.
     pub cut: Option<String>,
-    /// How far it is.
+    /// The run's progress.
     pub far: Far,
 }
 
-/// Why something is not done.
+/// An error from an experiment operation.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// There is no such thing.
+    /// The run or report does not exist.
     #[error("{0}")]
     Unknown(String),
-    /// It is asked for wrongly.
+    /// The request is invalid.
     #[error("{0}")]
     Wrong(String),
-    /// One at a time: who watches one knows what slows what down.
+    /// Another run is in progress. Runs are serialized so that any slowdown can be attributed.
     #[error("run {0} is under way on this node: wait for it, or stop it")]
     Busy(u32),
-    /// The host cannot.
+    /// A process or file operation failed on the host.
     #[error("{0}")]
     Host(String),
 }

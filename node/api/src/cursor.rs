@@ -1,4 +1,4 @@
-//! A position in a list as a text that clients give back.
+//! Opaque pagination cursors.
 
 use super::problem::Problem;
 use axum::http::StatusCode;
@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use std::fmt::Write as _;
 
-/// The text of a position.
+/// Encodes a list position as a cursor (hex-encoded JSON).
 pub fn position(at: &impl Serialize) -> String {
     let bytes = serde_json::to_vec(at).unwrap_or_default();
     bytes.iter().fold(String::new(), |mut text, byte| {
@@ -15,10 +15,10 @@ pub fn position(at: &impl Serialize) -> String {
     })
 }
 
-/// The position of a text.
+/// Decodes a cursor into a list position.
 ///
 /// # Errors
-/// 400 when it is none.
+/// Returns 400 if the cursor is malformed.
 pub fn read_position<T: DeserializeOwned>(text: &str) -> Result<T, Problem> {
     let byte = |pair: &[u8]| u8::from_str_radix(std::str::from_utf8(pair).ok()?, 16).ok();
     let bytes: Option<Vec<u8>> = text.as_bytes().chunks(2).map(byte).collect();

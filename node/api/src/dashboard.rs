@@ -1,4 +1,4 @@
-//! The numbers of a dashboard, in one answer.
+//! Endpoint that returns all dashboard metrics in one response.
 
 use super::Shared;
 use super::problem::Problem;
@@ -14,68 +14,67 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Findings and incidents that are shown.
+/// The number of top findings and incidents to return.
 const TOP: usize = 10;
 
-/// Hours that are looked back.
 const DAY: i64 = 24;
 
-/// What a dashboard shows.
+/// Dashboard metrics.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Metrics {
-    /// What was counted lately.
+    /// Counts for the last 24 hours.
     real_time_stats: Statistics,
     /// The most severe open findings.
     top_threats: Vec<ThreatView>,
-    /// How it runs.
+    /// Throughput and cluster health.
     performance_metrics: Performance,
-    /// What waits for a person.
+    /// Incidents that need attention.
     alert_summary: Alerts,
 }
 
-/// What was counted in the last 24 hours, by the times of the events.
+/// Counts for the last 24 hours, by event time.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Statistics {
-    /// Events that have a verdict.
+    /// Events analyzed.
     events: u64,
-    /// Those that were judged to be threats.
+    /// Events classified as malicious.
     attacks: u64,
-    /// Threats that were not known before.
+    /// New findings.
     new_threats: u64,
-    /// Threats that are kept.
+    /// All stored findings.
     known_threats: u64,
 }
 
-/// How it runs.
+/// Throughput and cluster health.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Performance {
-    /// Events a second in the last full hour.
+    /// Events per second in the last full hour.
     events_per_second: f64,
-    /// Nodes that answer.
+    /// The number of reachable nodes.
     nodes_up: usize,
-    /// All nodes.
+    /// The total number of nodes.
     nodes: usize,
-    /// Whether a majority keeps what is told now.
+    /// Whether a quorum is available to make writes durable.
     durable: bool,
 }
 
-/// What waits for a person.
+/// Incidents that need attention.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Alerts {
-    /// Open incidents.
+    /// The number of open incidents.
     incidents: usize,
-    /// Their number by severity.
+    /// The number of open incidents per severity.
     by_severity: BTreeMap<String, usize>,
-    /// The most severe, as `/api/v1/incidents` has them.
+    /// The most severe incidents, in the format of `/api/v1/incidents`.
     #[schema(value_type = Vec<Object>)]
     most_severe: Vec<Value>,
 }
 
-/// Get the numbers of a dashboard
+/// Get dashboard metrics
 #[utoipa::path(
     get,
     path = "/api/threat/dashboard-metrics",
@@ -96,7 +95,7 @@ pub async fn metrics(State(api): State<Arc<Shared>>) -> Result<Json<Metrics>, Pr
         *by_severity.entry(level(incident.severity)).or_default() += 1;
     }
     let (nodes_up, nodes, durable) = match api.findings.cluster() {
-        // A run of `detect` has no others.
+        // A standalone `detect` run is a single node.
         None => (1, 1, true),
         Some(cluster) => {
             let all = cluster.statuses().await?;

@@ -1,4 +1,4 @@
-//! Rules that were added, and lists of indicators: files that all nodes of a cluster use.
+//! Endpoints for custom rules and indicator lists, which are distributed to all nodes.
 
 use super::Shared;
 use super::problem::{Problem, unfit};
@@ -13,16 +13,16 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// A file that all nodes use.
+/// A rule or indicator file distributed to all nodes.
 #[derive(Serialize, ToSchema)]
 pub struct DocumentView {
-    /// The name of who changed it last.
+    /// The user that last changed the file.
     by: String,
-    /// Why the node that answers does not use it.
+    /// The error that prevents the responding node from using the file, if any.
     problem: Option<String>,
 }
 
-/// List files of rules and indicators
+/// List rule and indicator files
 #[utoipa::path(
     get,
     path = "/api/v1/documents",
@@ -34,7 +34,7 @@ pub struct DocumentView {
 pub async fn documents(
     State(api): State<Arc<Shared>>,
 ) -> Result<Json<BTreeMap<String, DocumentView>>, Problem> {
-    // Targets have routes of their own.
+    // Notification channels are documents too, but have their own routes.
     let all = api.cluster()?.documents().await?.into_iter().filter(|(name, _)| is_name(name));
     let view = |(name, one): (String, models::rollout::message::DocumentView)| {
         (name, DocumentView { by: one.by, problem: one.problem })
@@ -42,7 +42,7 @@ pub async fn documents(
     Ok(Json(all.map(view).collect()))
 }
 
-/// Read a file of rules or indicators
+/// Read a rule or indicator file
 #[utoipa::path(
     get,
     path = "/api/v1/documents/{name}",
@@ -67,10 +67,10 @@ pub async fn document(
     Ok(cluster.document(view).await?)
 }
 
-/// Replace a file of rules or indicators
+/// Replace a rule or indicator file
 ///
-/// In the form in which `GET` has it, and `watchfire rules add` and `watchfire indicators add`
-/// make it. All nodes use it from then on.
+/// The body has the format that `GET` returns and that `watchfire rules add` and `watchfire
+/// indicators add` produce. All nodes switch to the new file.
 #[utoipa::path(
     put,
     path = "/api/v1/documents/{name}",
@@ -96,7 +96,7 @@ pub async fn put_document(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Take a file of rules or indicators from all nodes
+/// Delete a rule or indicator file from all nodes
 #[utoipa::path(
     delete,
     path = "/api/v1/documents/{name}",

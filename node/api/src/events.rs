@@ -1,4 +1,4 @@
-//! What changes, as it changes: Server-Sent Events.
+//! The change stream over Server-Sent Events, and the subscription logic it shares with WebSocket.
 
 use super::Shared;
 use super::findings::severity;
@@ -21,33 +21,33 @@ use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::timeout;
 use utoipa::IntoParams;
 
-/// After this time a client that was cut off comes back.
+/// The reconnection delay advertised to clients.
 const AGAIN: Duration = Duration::from_secs(2);
 
-/// What there is to follow.
+/// The topics that clients can subscribe to.
 const TOPICS: [&str; 2] = ["finding", "audit"];
 
-/// What a stream is to tell.
+/// Selects the events of a stream.
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Topics {
-    /// `finding` and `audit`, separated by commas; without, both.
+    /// A comma-separated list of `finding` and `audit`. Defaults to both.
     topics: Option<String>,
-    /// Findings that are at least so severe.
+    /// The minimum severity of findings.
     severity: Option<String>,
-    /// Findings of these classes, such as `scan,brute_force`.
+    /// Only findings of these classes, such as `scan,brute_force`.
     class: Option<String>,
-    /// Findings whose host, account or source has this text in its name.
+    /// Only findings whose host, account or source name contains this text.
     entity: Option<String>,
-    /// Each finding by itself, however many are alike. With `entity` it is always so.
+    /// Send each finding separately instead of grouping similar ones. Implied by `entity`.
     #[serde(default)]
     unfold: bool,
-    /// The id of the last event that was seen, for those who cannot send `Last-Event-ID`.
+    /// The ID of the last event received, for clients that cannot send `Last-Event-ID`.
     after: Option<String>,
 }
 
-/// The same, read.
+/// A parsed and validated stream query.
 pub struct Wanted {
     topics: Option<Vec<String>>,
     severity: Severity,
@@ -85,7 +85,7 @@ impl Wanted {
         })
     }
 
-    /// Whether an event is to be told.
+    /// Returns whether `event` passes the filter.
     pub fn wants(&self, told: &Told) -> bool {
         let topic = if told.class.is_some() { TOPICS[0] } else { told.name };
         let class = |class| self.classes.as_ref().is_none_or(|all| all.contains(&class));
@@ -98,29 +98,29 @@ impl Wanted {
     }
 }
 
-/// An event as a client gets it.
+/// An event as sent to a client.
 pub struct Entry {
-    /// Where the client is when it has it.
+    /// The position to resume from after this event.
     pub id: String,
-    /// Its name.
     pub name: &'static str,
-    /// In JSON.
+    /// The JSON payload.
     pub data: String,
 }
 
-/// Somebody's place in what changes.
+/// A client's position in the change stream.
 pub struct Cursor {
     wanted: Wanted,
     next: u64,
-    /// Told before anything else.
+    /// A message to send before any event.
     first: Option<Entry>,
 }
 
 impl Cursor {
-    /// Of a client that has seen everything up to `known`, or is new.
+    /// Creates a cursor that resumes after `last_event_id`, or starts at the present for a new
+    /// client.
     ///
     /// # Errors
-    /// What it wants that there is not.
+    /// Returns 400 for an unknown topic, class or severity.
     pub fn of(api: &Shared, topics: &Topics, known: Option<String>) -> Result<Self, Problem> {
         let (wanted, next) = (Wanted::of(topics)?, *api.hub.news().borrow());
         let mut cursor = Self { wanted, next, first: None };
@@ -137,7 +137,7 @@ impl Cursor {
         Entry { id: api.hub.position(self.next, last).to_string(), name, data }
     }
 
-    /// The next event, if there is one.
+    /// Returns the next message, if one is available.
     pub fn look(&mut self, api: &Shared) -> Option<Entry> {
         if let Some(first) = self.first.take() {
             return Some(first);
@@ -146,7 +146,7 @@ impl Cursor {
         let (missed, found) = api.hub.after(&mut self.next, &self.wanted);
         if missed > 0 {
             api.monitor.losses().record(Loss::StreamEventMissed, missed);
-            // What was found is told next.
+            // Rewind so that the next call returns the event just found.
             self.next = before + missed;
             let data = json!({ "missed": missed, "snapshot": "/api/v1/findings" }).to_string();
             return Some(self.entry(api, None, "lagged", data));
@@ -156,24 +156,25 @@ impl Cursor {
         Some(Entry { id, name: told.name, data: told.data.clone() })
     }
 
-    /// With its place: who hears nothing for long still knows that nothing happened.
+    /// Returns a keep-alive message. It carries the current position, so that an idle client can
+    /// still resume without a gap.
     pub fn ping(&self, api: &Shared) -> Entry {
         self.entry(api, None, "ping", "{}".into())
     }
 }
 
-/// A stream under way.
+/// The state of an open SSE stream.
 struct Reading {
     api: Arc<Shared>,
     cursor: Cursor,
-    /// Who reads, for as long as they may.
+    /// The request headers, used to re-check the credentials before each message.
     who: HeaderMap,
     news: watch::Receiver<u64>,
     _room: OwnedSemaphorePermit,
 }
 
 impl Shared {
-    /// Room for one more who follows what changes.
+    /// Acquires a permit for one more stream, or returns 503 at the limit.
     pub fn room(&self) -> Result<OwnedSemaphorePermit, Problem> {
         Arc::clone(&self.hub.room).try_acquire_owned().map_err(|_| {
             self.monitor.losses().record(Loss::StreamRefused, 1);
@@ -183,16 +184,16 @@ impl Shared {
     }
 }
 
-/// Follow what changes
+/// Stream changes
 ///
-/// Events are `finding` (one that is new or has changed, as `/api/v1/findings` shows it; several
-/// changes within five seconds are one), `findings` (how many more of the same kind changed within
-/// five seconds, with their ids) and `audit`. `ping` comes every ten seconds.
+/// The events are `finding` (a new or changed finding in the format of `/api/v1/findings`; changes
+/// within five seconds are coalesced), `findings` (the count and IDs of further similar findings
+/// that changed within five seconds) and `audit`. A `ping` is sent every ten seconds.
 ///
-/// A client that comes back with `Last-Event-ID`, to this node or another, gets what it missed;
-/// from another node also some of what it knows. Where too much has happened since, `resync` tells
-/// it to read `/api/v1/findings` anew; `lagged` tells a slow client the same with the number of
-/// events that it missed.
+/// A client that reconnects with `Last-Event-ID`, to any node, receives the events it missed. A
+/// different node may also repeat some events. If the gap is too large, `resync` instructs the
+/// client to reload `/api/v1/findings`. A slow client receives `lagged` instead, with the number of
+/// missed events.
 #[utoipa::path(
     get,
     path = "/api/v1/events",
@@ -215,7 +216,7 @@ pub async fn events(
     Ok(Sse::new(stream::unfold(reading, step)))
 }
 
-/// Where everything is that events tell the changes of.
+/// The payload of `resync`: the endpoint that serves the full current state.
 const SNAPSHOT: &str = r#"{"snapshot":"/api/v1/findings"}"#;
 
 async fn step(mut reading: Reading) -> Option<(Result<Event, Infallible>, Reading)> {

@@ -1,4 +1,4 @@
-//! Exceptions: what is known and not reported.
+//! Endpoints for exceptions, which suppress known benign findings.
 
 use super::Shared;
 use super::body::Object;
@@ -17,27 +17,27 @@ use threat::Text;
 use threat::exception::Exception;
 use utoipa::ToSchema;
 
-/// What is not to be reported. All that is given has to hold.
+/// The activity to suppress. All given conditions must match.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewException {
-    /// In the place of the next four: the id of a finding that is right and harmless. The
-    /// exception is the narrowest that would have hidden it.
+    /// The ID of a benign finding, instead of `host`, `account`, `address` and `rules`. Creates the
+    /// narrowest exception that would have suppressed it.
     finding: Option<String>,
-    /// The host that findings are about: a name, an address or a network.
+    /// The affected host: a name, an address or a network.
     #[schema(example = "10.0.0.5")]
     host: Option<String>,
-    /// The account of the events.
+    /// The account in the events.
     account: Option<String>,
-    /// An address or a network at either end of the events.
+    /// A source or destination address or network.
     address: Option<String>,
-    /// Titles or ids of rules; `models` is the vote of the models.
+    /// Rule titles or IDs. Use `models` for anomaly detections.
     #[serde(default)]
     rules: Vec<String>,
-    /// Why this need not be reported.
+    /// The reason for the exception.
     #[schema(example = "our own scanner")]
     reason: String,
-    /// After how many days it is reported again.
+    /// The number of days until the exception expires.
     #[serde(default = "usual_days")]
     #[schema(minimum = 1, maximum = 3650, default = 30)]
     days: u16,
@@ -47,12 +47,12 @@ const fn usual_days() -> u16 {
     USUAL_DAYS
 }
 
-/// An exception that was added.
+/// A newly created exception.
 #[derive(Serialize, ToSchema)]
 pub struct Added {
-    /// Its id.
+    /// The exception's ID.
     id: String,
-    /// What it is for, in words.
+    /// A description of the activity it matches.
     scope: String,
 }
 

@@ -1,4 +1,5 @@
-//! Chaos experiments in simulated clusters: the node that is asked runs them, beside its own work.
+//! Endpoints for chaos experiments. The node that receives the request runs the simulated cluster
+//! alongside its normal work.
 
 use super::Shared;
 use super::body::Object;
@@ -14,8 +15,9 @@ use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// What a report may do as a page. It has a style and a script of its own, which a policy within it
-/// allows by name; nothing of it can reach the console, whose session it does not share.
+/// The CSP for HTML reports. A report has inline styles and scripts, which its own embedded policy
+/// restricts further. The sandbox gives it an opaque origin, so it cannot reach the console or its
+/// session.
 const POLICY: &str = "sandbox allow-scripts; default-src 'none'; script-src 'unsafe-inline'; \
                       style-src 'unsafe-inline'; base-uri 'none'; form-action 'none'; \
                       frame-ancestors 'none'";
@@ -39,16 +41,16 @@ impl Shared {
     }
 }
 
-/// Experiments and runs of a node.
+/// A node's experiments and runs.
 #[derive(Serialize, ToSchema)]
 pub struct All {
-    /// Experiments that come with the program.
+    /// The built-in experiments.
     experiments: Vec<Known>,
-    /// Runs that are kept, the latest first.
+    /// The retained runs, newest first.
     runs: Vec<Run>,
 }
 
-/// List chaos experiments, and runs of them
+/// List chaos experiments and their runs
 #[utoipa::path(
     get,
     path = "/api/v1/experiments",
@@ -63,8 +65,8 @@ pub async fn experiments(State(api): State<Arc<Shared>>) -> Result<Json<All>, Pr
 
 /// Run a chaos experiment
 ///
-/// In a simulated cluster: no node and no log is touched. A node runs one at a time, after all else
-/// that it does.
+/// The experiment runs in a simulated cluster and does not affect real nodes or logs. A node runs
+/// one experiment at a time, at the lowest priority.
 #[utoipa::path(
     post,
     path = "/api/v1/experiments/runs",
@@ -83,7 +85,7 @@ pub async fn run_experiment(
 
 /// Stop a run
 ///
-/// Seeds that are under way are finished, and reports are written.
+/// Seeds in progress run to completion, and reports are written.
 #[utoipa::path(
     post,
     path = "/api/v1/experiments/runs/{number}/stop",
@@ -101,17 +103,17 @@ pub async fn stop_experiment(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// A seed that is to run again.
+/// A request to replay a seed.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Again {
-    /// Which; there has to be a report of it.
+    /// The seed to replay. It must have a report.
     seed: u64,
 }
 
 /// Replay a seed of a run
 ///
-/// Its report has what the replay said, once that is over.
+/// The result is added to the seed's report when the replay finishes.
 #[utoipa::path(
     post,
     path = "/api/v1/experiments/runs/{number}/replays",
@@ -130,9 +132,9 @@ pub async fn replay_experiment(
     Ok(StatusCode::ACCEPTED)
 }
 
-/// Read the report of a seed
+/// Read the report for a seed
 ///
-/// `17.json` is what `watchfire simulate replay` takes, `17.html` a page with a timeline.
+/// `17.json` is the input for `watchfire simulate replay`; `17.html` is a page with a timeline.
 #[utoipa::path(
     get,
     path = "/api/v1/experiments/runs/{number}/reports/{file}",

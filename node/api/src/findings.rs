@@ -1,4 +1,4 @@
-//! Findings: listed, explained and triaged, one or ten thousand at a time.
+//! Endpoints to list, explain and triage findings, singly or in bulk.
 
 use super::Shared;
 use super::body::{Object, ids};
@@ -26,22 +26,22 @@ use std::sync::Arc;
 use threat::{Classification, Severity, ThreatId};
 use utoipa::{IntoParams, ToSchema};
 
-/// Which findings are wanted.
+/// Filters and pagination for a list of findings.
 #[derive(Debug, Default, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Filter {
-    /// At least so severe: `informational`, `low`, `medium`, `high` or `critical`.
+    /// The minimum severity: `informational`, `low`, `medium`, `high` or `critical`.
     severity: Option<String>,
-    /// Only those that are not closed.
+    /// Exclude closed findings.
     #[serde(default)]
     open: bool,
-    /// Whose host, account or source has this text in its name.
+    /// Only findings whose host, account or source name contains this text.
     entity: Option<String>,
-    /// How many at most: 100 unless told otherwise.
+    /// The page size. Defaults to 100.
     #[param(minimum = 1, maximum = 1000)]
     limit: Option<u32>,
-    /// `next_cursor` of the page before.
+    /// The `next_cursor` of the previous page.
     cursor: Option<String>,
 }
 
@@ -73,15 +73,15 @@ pub(super) fn severity(text: &str) -> Result<Severity, Problem> {
 /// A page of findings.
 #[derive(Serialize, ToSchema)]
 pub struct Findings {
-    /// The most severe first, of those the latest.
+    /// The findings, ordered by severity and then by recency.
     threats: Vec<ThreatView>,
-    /// Where the next page begins; none on the last.
+    /// The cursor for the next page; null on the last page.
     next_cursor: Option<String>,
-    /// How many there are from here on.
+    /// The number of matching findings on this and later pages.
     matching: u64,
-    /// All that are known.
+    /// The total number of stored findings.
     known: u64,
-    /// Who knows them.
+    /// The node that served the query.
     node: String,
 }
 
@@ -106,14 +106,15 @@ pub async fn findings(
     Ok(Json(Findings { threats, next_cursor, matching, known, node }))
 }
 
-/// What changes with a finding: a half with what people said, and one with all of it.
+/// Returns a finding's ETag: a hash of its triage state, then a hash of the whole finding.
 fn tag(view: &ThreatView) -> String {
     let half = |text: Vec<u8>| blake3::hash(&text).to_hex()[..16].to_owned();
     let said = serde_json::to_vec(&view.handled()).unwrap_or_default();
     format!("\"{}-{}\"", half(said), half(serde_json::to_vec(view).unwrap_or_default()))
 }
 
-/// Whether people said nothing more of a finding since it had this tag: events may have come.
+/// Returns whether the triage state is unchanged since `known` was issued. New events do not count
+/// as a change.
 fn is_as_said(known: &HeaderValue, view: &ThreatView) -> bool {
     let said = |tag: &str| tag.split('-').next().map(str::to_owned);
     known.to_str().is_ok_and(|known| said(known) == said(&tag(view)))
@@ -154,9 +155,9 @@ pub async fn finding(
 
 /// Explain a finding
 ///
-/// Kept verdicts with the votes, the features that set them apart and how the models decided, as
-/// `watchfire explain --output json` prints them. `matched_rules` has every rule that matched, with
-/// its technique and its most severe example. `missing` has the nodes that do not answer.
+/// Returns stored verdicts with their votes, distinguishing features and model explanations, as
+/// printed by `watchfire explain --output json`. `matched_rules` lists every matching rule with its
+/// technique and most severe example. `missing` lists unreachable nodes.
 #[utoipa::path(
     get,
     path = "/api/v1/findings/{id}/explanation",
@@ -183,7 +184,7 @@ pub async fn explanation(
     })))
 }
 
-/// Where the work stands.
+/// The triage status of a finding.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "kebab-case")]
 enum Stands {
@@ -192,7 +193,7 @@ enum Stands {
     Closed,
 }
 
-/// What it turned out to be.
+/// The analyst's classification of a finding.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum Turned {
@@ -200,28 +201,27 @@ enum Turned {
     FalsePositive,
 }
 
-/// What an analyst says of a finding. Only the given fields change; `null` takes back what was
-/// said.
+/// A triage update. Only the given fields change; `null` clears a field.
 #[derive(Clone, Debug, Default, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Change {
-    /// Where the work stands.
+    /// The triage status.
     status: Option<Stands>,
-    /// Who works on it.
+    /// The assigned user.
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = Option<String>)]
     assignee: Option<Option<String>>,
-    /// What it turned out to be: models learn from it.
+    /// The classification, which is used as a training label.
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = Option<Turned>)]
     classification: Option<Option<Turned>>,
-    /// A severity that overrides that of the verdicts.
+    /// A severity that overrides the detected one.
     #[serde(default, deserialize_with = "given")]
     #[schema(value_type = Option<String>, example = "high")]
     severity: Option<Option<String>>,
 }
 
-/// Tells a field that is `null` from one that is not there.
+/// Distinguishes a `null` field from an absent one.
 fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
     deserializer: D,
 ) -> Result<Option<Option<T>>, D::Error> {
@@ -229,7 +229,7 @@ fn given<'de, D: Deserializer<'de>, T: Deserialize<'de>>(
 }
 
 impl Change {
-    /// The names of the fields that are given.
+    /// Returns the names of the fields that are present.
     pub(super) fn fields(&self) -> Vec<&'static str> {
         let given = [
             ("status", self.status.is_some()),
@@ -269,8 +269,9 @@ impl Change {
 
 /// Triage a finding
 ///
-/// With `If-Match` nothing is changed when somebody else changed it since; new events do not count.
-/// Of concurrent changes with the same tag, at any nodes, exactly one succeeds.
+/// With `If-Match`, the update fails if the finding has been triaged since the ETag was issued; new
+/// events do not count. Of concurrent updates with the same ETag, on any nodes, exactly one
+/// succeeds.
 #[utoipa::path(
     patch,
     path = "/api/v1/findings/{id}",
@@ -291,7 +292,7 @@ pub async fn triage(
     Json(Object(change)): Json<Object<Change>>,
 ) -> Result<impl IntoResponse, Problem> {
     let said = change.said()?;
-    // Nobody else gets between the look and the change, at this node.
+    // Makes the read and the update atomic on this node.
     let _alone = api.triage.lock().await;
     let (_, record) = api.findings.threat(&named(&id)?).await?;
     let view = ThreatView::from(&record);
@@ -310,40 +311,40 @@ pub async fn triage(
     Ok(tagged(ThreatView::from(&changed)))
 }
 
-/// One change of many findings.
+/// A triage update for many findings.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Many {
-    /// Their whole ids, up to 10,000.
+    /// Up to 10,000 full finding IDs.
     #[schema(value_type = Vec<String>, min_items = 1, max_items = 10_000)]
     #[serde(deserialize_with = "ids")]
     pub(super) ids: Vec<ThreatId>,
-    /// What is said of each.
+    /// The update to apply to each finding.
     #[schema(value_type = Change)]
     pub(super) change: Object<Change>,
 }
 
-/// What became of a change of many findings.
+/// The result of a bulk triage update.
 #[derive(Serialize, ToSchema)]
 pub struct Done {
-    /// How many are as they were to be.
+    /// The number of findings that are in the requested state.
     changed: usize,
-    /// Those that are not.
+    /// The findings that could not be updated.
     failed: Vec<NotDone>,
 }
 
-/// A finding that was not changed.
+/// A finding that could not be updated.
 #[derive(Serialize, ToSchema)]
 struct NotDone {
-    /// Its id.
+    /// The finding's ID.
     id: String,
-    /// Why not.
+    /// The error message.
     detail: String,
 }
 
-/// Triage many findings
+/// Triage findings in bulk
 ///
-/// It may be repeated: a finding that is so already stays so.
+/// The request is idempotent: findings already in the requested state are left unchanged.
 #[utoipa::path(
     post,
     path = "/api/v1/findings/changes",
@@ -372,7 +373,7 @@ pub async fn triage_many(
     Ok(Json(Done { changed: count - failed.len(), failed }))
 }
 
-/// Which part of the incidents is wanted.
+/// Pagination for the list of incidents.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 pub struct IncidentPage {
@@ -384,9 +385,10 @@ pub struct IncidentPage {
 
 /// List incidents
 ///
-/// Open threats as stories for people, with what to do next, as `watchfire threats incidents
-/// --output json` prints them. The header `X-Total-Count` has the number on all pages, and
-/// `X-Findings-Omitted` the number of least severe findings beyond the 10,000 that are grouped.
+/// Returns open findings grouped into incidents, with recommended next steps, as printed by
+/// `watchfire threats incidents --output json`. The `X-Total-Count` header holds the total across
+/// all pages. `X-Findings-Omitted` counts the least severe findings beyond the 10,000 that are
+/// grouped.
 #[utoipa::path(
     get,
     path = "/api/v1/incidents",

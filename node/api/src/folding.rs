@@ -1,5 +1,5 @@
-//! Changes of findings, folded: what changes several times in a short while is told once, and much
-//! of the same kind as a number.
+//! Coalesces finding changes for event streams. Rapid changes to one finding become one event, and
+//! bursts of similar findings become a count.
 
 use super::limits::{FOLD, FOLDED};
 use cluster::replication::Record;
@@ -8,18 +8,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use threat::{Classification, Severity, Text, ThreatClass, ThreatId, Timestamp};
 
-/// What makes findings of one kind.
+/// The attributes that make findings similar enough to be grouped.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Kind {
-    /// What they are.
     pub class: ThreatClass,
-    /// The technique.
     pub technique: Option<Text>,
-    /// How severe.
     pub severity: Severity,
-    /// Where the work stands.
     pub status: Status,
-    /// What they turned out to be.
     pub classification: Option<Classification>,
 }
 
@@ -36,44 +31,43 @@ impl Kind {
     }
 }
 
-/// Findings of one kind that changed in a short while.
+/// Similar findings that changed within one window.
 #[derive(Clone, Debug)]
 pub struct Group {
-    /// Which.
     pub ids: Vec<ThreatId>,
-    /// The time of the first event of any.
+    /// The earliest event time in the group.
     pub first_seen: Timestamp,
-    /// The time of the last event of any.
+    /// The latest event time in the group.
     pub last_seen: Timestamp,
-    /// The finding itself while it is the only one.
+    /// The full finding, as long as the group has only one.
     only: Option<Record>,
-    /// When it is told.
+    /// The end of the window.
     due: Duration,
 }
 
-/// What is to be told.
+/// A change that is ready to be published.
 pub enum Change {
-    /// A finding to everybody: the first of its kind for a while.
+    /// The first finding of its group in a window; goes to all subscribers.
     First(Record),
-    /// A finding, to those who want each by itself.
+    /// A later finding; goes to subscribers that disabled grouping.
     Each(Record),
-    /// The same to all others, where no other is of its kind.
+    /// The only later finding in a window; goes to subscribers that use grouping.
     Only(Record),
-    /// Findings, to all others.
+    /// A group of later findings; goes to subscribers that use grouping.
     Many(Kind, Group),
 }
 
-/// What waits to be told.
+/// Buffers changes until their window ends.
 #[derive(Default)]
 pub struct Folding {
-    /// When the next change of a finding may be told, and that change.
+    /// For each recently published finding: the end of its window and its latest pending change.
     later: BTreeMap<ThreatId, (Duration, Option<Record>)>,
     groups: BTreeMap<Kind, Group>,
 }
 
 impl Folding {
-    /// Findings have changed. The first change of each is told at once, what follows within
-    /// [`FOLD`] as one.
+    /// Records changed findings. The first change to a finding is emitted immediately; further
+    /// changes within [`COALESCE_WINDOW`] are emitted as one.
     pub fn changed(&mut self, records: Vec<Record>, now: Duration, mut tell: impl FnMut(Change)) {
         for record in records {
             match self.later.get_mut(&record.id) {
@@ -86,7 +80,7 @@ impl Folding {
         }
     }
 
-    /// Tells what has waited long enough.
+    /// Emits the changes whose window has ended.
     pub fn tick(&mut self, now: Duration, mut tell: impl FnMut(Change)) {
         let mut due = Vec::new();
         self.later.retain(|_, (at, later)| {
@@ -174,14 +168,14 @@ mod tests {
         let at = Duration::from_millis;
         folding.changed((1..=200).map(|host| scan(host, 1)).collect(), at(0), tell);
         assert_eq!((*first.borrow(), each.borrow().len(), *many.borrow()), (1, 199, 0));
-        // The second of them grows twice within the time, which is one more change.
+        // The second finding changes twice within the window, which yields one more event.
         folding.changed(vec![scan(2, 2)], at(1_000), tell);
         folding.changed(vec![scan(2, 3)], at(2_000), tell);
         folding.tick(at(4_999), tell);
         assert_eq!((each.borrow().len(), *many.borrow()), (199, 0));
         folding.tick(at(5_000), tell);
         assert_eq!((each.borrow().last().unwrap().1, *many.borrow()), (3, 200));
-        // What was told together is told no more, and the next of the kind is the first again.
+        // Once a group is flushed, the next similar finding starts a new one.
         folding.tick(at(10_000), tell);
         assert!(folding.groups.is_empty() && folding.later.is_empty());
         folding.changed(vec![scan(2, 4)], at(10_001), tell);

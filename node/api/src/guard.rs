@@ -1,5 +1,5 @@
-//! Who asks, whether they may, and the note of what they change: for every route in one place. What
-//! a route needs stands in its description, as `x-permission`.
+//! Authentication, RBAC and audit logging for all routes. Each route declares its required
+//! permission as `x-permission` in its OpenAPI description.
 
 use super::body::whole;
 use super::limits::{BODY_BYTES, DETAIL_BYTES, FILE_BYTES, STRANGERS_BYTES};
@@ -25,25 +25,25 @@ use text::visible;
 use threat::Text;
 use utoipa::openapi::OpenApi;
 
-/// The name of the extension of an operation that says what it needs.
+/// The OpenAPI extension that holds an operation's required permission.
 pub const PERMISSION: &str = "x-permission";
 
-/// What a route needs.
+/// The access requirement of a route.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Need {
-    /// Nothing: it is how people sign in, or how the node is.
+    /// No credentials are required, as for sign-in and health checks.
     Nothing,
-    /// A role with this permission.
+    /// The caller's role must have this permission.
     May(Permission),
 }
 
-/// What all routes need, by their paths.
+/// Access requirements keyed by path and method.
 pub type Needs = BTreeMap<(String, &'static str), Need>;
 
-/// Reads what each route needs from its description.
+/// Reads each route's access requirement from the OpenAPI document.
 ///
 /// # Errors
-/// The route that does not say it.
+/// Returns a message naming the first route without a valid `x-permission`.
 pub fn needs(described: &OpenApi) -> Result<Needs, String> {
     let mut needs = Needs::new();
     for (path, item) in &described.paths.paths {
@@ -69,22 +69,20 @@ pub fn needs(described: &OpenApi) -> Result<Needs, String> {
     Ok(needs)
 }
 
-/// The guard of an API.
+/// The state of the authorization middleware.
 pub struct Guard {
-    /// What each route needs.
     pub needs: Needs,
-    /// Who is who.
     pub shared: Arc<Shared>,
 }
 
-/// Lets a request through if whoever asks may.
+/// Authenticates, rate-limits and authorizes a request, and audits it if it is a write.
 pub async fn admit(
     State(guard): State<Arc<Guard>>,
     mut request: Request,
     next: Next,
 ) -> Result<Response, Problem> {
     read_key(request.headers_mut());
-    // What is read is read, with its body or without.
+    // `HEAD` requires the same permission as `GET`.
     let method = match request.method() {
         &Method::HEAD => "GET",
         method => method.as_str(),
@@ -130,7 +128,7 @@ pub async fn admit(
     let (parts, body) = request.into_parts();
     let body = whole(body, most).await?;
     guard.shared.within(&caller, permission, parts.uri.path(), &body)?;
-    // Some questions are too long for a path.
+    // Some reads use `POST` because the query is too long for a URL.
     if permission == Permission::Read {
         let mut response = next.run(Request::from_parts(parts, Body::from(body))).await;
         if let Some(age) = guard.shared.agreement.staleness() {
@@ -138,7 +136,7 @@ pub async fn admit(
         }
         return Ok(response);
     }
-    // What has begun is done to its end, also when whoever asked has gone.
+    // Spawn the write so that it runs to completion even if the client disconnects.
     let change = async move { guard.change(&caller, parts, body, next).await };
     tokio::spawn(change).await.unwrap_or_else(|_| {
         let detail = "it failed, and may be half done: the log of this node says why";
@@ -147,7 +145,7 @@ pub async fn admit(
 }
 
 impl Guard {
-    /// There is such a path, but not with this method.
+    /// Returns 405 with the methods that `path` supports.
     fn other_methods(&self, path: Option<&str>) -> Response {
         let there = self.needs.keys().filter(|(p, _)| Some(&**p) == path).map(|(_, m)| *m);
         let allow = there.collect::<Vec<_>>().join(", ");
@@ -156,8 +154,8 @@ impl Guard {
         (AppendHeaders([(ALLOW, allow)]), told).into_response()
     }
 
-    /// Notes a change before it is made, so that none is without its note, and what was refused
-    /// after it.
+    /// Runs a write with idempotency handling. The audit entry is committed first, so no change
+    /// goes unrecorded; a failure adds a second entry.
     async fn change(
         &self,
         caller: &Caller,
@@ -183,7 +181,7 @@ impl Guard {
             // After a server error, such as a timeout, the change may still have been applied.
             let is_unknown = response.status().is_server_error();
             let outcome = if is_unknown { "outcome unknown" } else { "not done" };
-            // It is known from the first note that it was tried.
+            // Best effort: the first entry already records the attempt.
             let _untold =
                 self.shared.note(caller, &what, format!("{outcome}: {}", response.status()));
             let _untold = _untold.await.is_err();
@@ -192,8 +190,8 @@ impl Guard {
     }
 }
 
-/// What a body says, or how a long one begins with the hash of all of it. Passwords are not noted,
-/// nor what is secret in targets.
+/// Returns the audit detail for a request body. A long body is truncated and followed by its hash.
+/// Passwords and channel secrets are redacted.
 fn detail(path: &str, body: &Bytes) -> String {
     if path.ends_with("/password") {
         return "a new password".into();
@@ -215,7 +213,8 @@ fn detail(path: &str, body: &Bytes) -> String {
     format!("{begins}{end}")
 }
 
-/// Refuses what another page has a browser send. Programs say nothing of where they come from.
+/// Rejects cross-site browser requests (CSRF protection). Other clients send neither `Origin` nor
+/// `Sec-Fetch-Site`, and pass.
 pub fn same_site(headers: &HeaderMap) -> Result<(), Problem> {
     let text = |name: &str| headers.get(name).map(|value| value.to_str().unwrap_or("?"));
     let site = text("sec-fetch-site").is_none_or(|site| matches!(site, "same-origin" | "none"));
@@ -229,7 +228,8 @@ pub fn same_site(headers: &HeaderMap) -> Result<(), Problem> {
     Err(Problem::new(StatusCode::FORBIDDEN, "another site sent this: changes come from here alone"))
 }
 
-/// The secret that a request shows: a key in `Authorization`, or the cookie of a session.
+/// Returns the request's secret: the bearer token if there is an `Authorization` header, otherwise
+/// the session cookie.
 pub fn shown<'a>(headers: &'a HeaderMap, cookie: &str) -> Option<&'a str> {
     if let Some(header) = headers.get(AUTHORIZATION) {
         return header.to_str().ok()?.strip_prefix("Bearer ").map(str::trim);
@@ -242,10 +242,10 @@ pub fn shown<'a>(headers: &'a HeaderMap, cookie: &str) -> Option<&'a str> {
 }
 
 impl Shared {
-    /// Adds to the audit log.
+    /// Appends an entry to the audit log.
     ///
     /// # Errors
-    /// As [`Agreement::propose`](super::Agreement::propose).
+    /// See [`ControlLogHandle::propose`](super::ControlLogHandle::propose).
     pub async fn note(&self, caller: &Caller, what: &str, detail: String) -> Result<(), Problem> {
         let cut = |text: &str| Text::from(&text[..text.floor_char_boundary(DETAIL_BYTES)]);
         let entry = Entry {
@@ -257,7 +257,7 @@ impl Shared {
         self.agreement.propose(Command::Note(Box::new(entry))).await.map(drop)
     }
 
-    /// Asks the issuer what the token of a request needs, if it shows one.
+    /// Refreshes the issuer's keys if the request carries a JWT that needs it.
     async fn hear_issuer(&self, headers: &HeaderMap) {
         let Some(issuer) = &self.issuer else { return };
         let token = shown(headers, &self.cookie).filter(|shown| tokens::is_token(shown));
@@ -271,10 +271,10 @@ impl Shared {
         self.caller(headers).is_ok_and(|caller| caller.role.may(Permission::Read))
     }
 
-    /// Who asks.
+    /// Authenticates a request.
     ///
     /// # Errors
-    /// 401 when that is not known, 503 when the node is about to end.
+    /// Returns 401 if the credentials are missing or invalid, and 503 if the node is shutting down.
     pub fn caller(&self, headers: &HeaderMap) -> Result<Caller, Problem> {
         let secret = shown(headers, &self.cookie);
         if let (Some(issuer), Some(token)) = (&self.issuer, secret)

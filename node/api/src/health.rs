@@ -1,4 +1,4 @@
-//! Whether this node answers, and keeps what it is told.
+//! The health check endpoint.
 
 use super::Shared;
 use axum::Json;
@@ -8,18 +8,20 @@ use serde::Serialize;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Two lights that are never one: a node may answer and keep nothing.
+/// The node's health. The two flags are separate because a node can serve requests without a
+/// quorum.
 #[derive(Debug, Serialize, ToSchema)]
 pub struct Health {
-    /// It answers.
+    /// Whether the node serves requests.
     serving: bool,
-    /// What it is told now is kept by a majority of the voters.
+    /// Whether a quorum of voters is available to make writes durable.
     durable: bool,
 }
 
-/// Whether this node answers, and keeps what it is told
+/// Check the node's health
 ///
-/// For load balancers and monitors: it needs no sign-in and tells nothing else.
+/// Intended for load balancers and monitoring. It requires no authentication and reveals nothing
+/// else.
 #[utoipa::path(
     get,
     path = "/api/v1/health",

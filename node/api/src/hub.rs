@@ -1,8 +1,9 @@
-//! The latest of what happened, for all streams: each reads it at its own pace, so that a slow one
-//! holds up nobody.
+//! A ring buffer of recent events, shared by all streams. Each stream reads at its own pace, so a
+//! slow client blocks no other.
 //!
-//! An event's id says where it is in this run of this node, and up to when the node knew all that
-//! the others did. So a client can go on at any node: another one begins with that time.
+//! An event ID holds the event's position in this run of the node, and a watermark: the time up to
+//! which the node had seen everything its peers had. A client can therefore resume on any node; a
+//! different node replays from the watermark.
 
 use super::events::Wanted;
 use super::folding::{Change, Folding, Group, Kind};
@@ -21,49 +22,45 @@ use text::time;
 use threat::{Severity, ThreatClass, Timestamp, lock};
 use tokio::sync::{Semaphore, watch};
 
-/// The number after which nothing comes: the node ends.
+/// The sentinel sequence number that closes all streams at shutdown.
 pub const OVER: u64 = u64::MAX;
 
-/// Who is told of an event.
+/// The subscribers that receive an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Whom {
-    /// Everybody.
     All,
-    /// Those who want similar ones together.
+    /// Subscribers that receive similar findings as groups.
     Folded,
-    /// Those who want each by itself.
+    /// Subscribers that receive each finding separately.
     Unfolded,
 }
 
-/// What happened.
+/// An event in the ring buffer.
 pub struct Told {
-    /// The name of the event.
     pub name: &'static str,
-    /// Of findings how severe they are; of what people must know it is the greatest.
+    /// The finding's severity. Other events are critical, so that no severity filter drops them.
     pub severity: Severity,
-    /// Of findings their class.
+    /// The class, for finding events.
     pub class: Option<ThreatClass>,
-    /// Of one finding whom it is about.
+    /// The affected entity, for single-finding events.
     pub entity: String,
-    /// Who is told.
     pub whom: Whom,
-    /// In JSON.
+    /// The JSON payload.
     pub data: String,
-    /// When, by the clock of this node, in milliseconds.
+    /// The publication time by this node's clock, in Unix milliseconds.
     at: i64,
-    /// Up to when everything was known here.
+    /// The node's watermark at publication.
     whole: i64,
 }
 
-/// A place in what happened.
+/// A resumable position in the stream, used as the event ID.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Position {
-    /// The run of a node.
+    /// Identifies one run of one node.
     pub run: String,
-    /// Events of it that are known.
+    /// The number of events consumed in that run.
     pub number: u64,
-    /// Everything before this is known, whichever node it comes from: milliseconds since the Unix
-    /// epoch.
+    /// The client has seen all events, from any node, before this time in Unix milliseconds.
     pub whole: i64,
 }
 
@@ -85,32 +82,32 @@ impl FromStr for Position {
     }
 }
 
-/// The latest of it.
+/// The most recent events, bounded by count and size.
 struct Ring {
-    /// The number of the first that is kept.
+    /// The sequence number of the oldest retained event.
     first: u64,
     kept: VecDeque<Arc<Told>>,
     bytes: usize,
-    /// What happened since then is here, in milliseconds.
+    /// All events since this time, in Unix milliseconds, are retained.
     since: i64,
 }
 
-/// Where everybody reads what happened.
+/// Fans out events to all open streams.
 pub struct Hub {
     run: String,
     ring: Mutex<Ring>,
     folding: Mutex<Folding>,
-    /// The number of the next.
+    /// The sequence number of the next event.
     next: watch::Sender<u64>,
-    /// Now, in milliseconds, and up to when everything is known.
+    /// The time of the last tick, in Unix milliseconds.
     now: AtomicI64,
     whole: AtomicI64,
-    /// For streams.
+    /// Limits the number of concurrent streams.
     pub room: Arc<Semaphore>,
 }
 
 impl Hub {
-    /// Of the run with this name, which begins now.
+    /// Creates the hub for the run named `run`, which starts at `now`.
     pub fn new(run: String, now: Timestamp) -> Self {
         let ring = Ring { first: 0, kept: VecDeque::new(), bytes: 0, since: now.millis() };
         Self {
@@ -124,7 +121,7 @@ impl Hub {
         }
     }
 
-    /// Tells all who listen of something that is no finding.
+    /// Publishes an event other than a finding to all subscribers.
     pub fn tell(&self, name: &'static str, data: &impl Serialize) {
         self.push(name, Severity::Critical, None, String::new(), Whom::All, data);
     }
@@ -147,7 +144,7 @@ impl Hub {
         while ring.kept.len() > RING || ring.bytes > RING_BYTES {
             let Some(gone) = ring.kept.pop_front() else { break };
             (ring.first, ring.bytes) = (ring.first + 1, ring.bytes - gone.data.len());
-            // Others of the same moment may be gone, too.
+            // Other events with the same timestamp may have been evicted too.
             ring.since = gone.at + 1;
         }
         let next = ring.first + ring.kept.len() as u64;
@@ -155,23 +152,24 @@ impl Hub {
         self.next.send_replace(next);
     }
 
-    /// Waits until all streams end.
+    /// Waits until the hub is closed.
     pub async fn over(&self) {
         let _dropped = self.next.subscribe().wait_for(|next| *next == OVER).await.is_err();
     }
 
-    /// Ends all streams.
+    /// Closes all streams.
     pub fn end(&self) {
         self.next.send_replace(OVER);
     }
 
-    /// Findings have changed.
+    /// Publishes changed findings, subject to coalescing.
     pub fn changed(&self, records: Vec<Record>, now: Duration) {
         lock(&self.folding).changed(records, now, |change| self.change(change));
     }
 
-    /// Tells what has waited long enough. `wall` is the time, and `stale` for how long a member may
-    /// have been cut off, in milliseconds; nothing if one was never heard of.
+    /// Advances the watermark and flushes coalesced changes that are due. `stale` is the longest
+    /// time in milliseconds that any member may have been partitioned, or `None` if some member has
+    /// never been reached.
     pub fn tick(&self, now: Duration, wall: Timestamp, stale: Option<u64>) {
         let late = stale.map(|ms| ms as i64 + (SETTLED + FOLD).as_millis() as i64);
         self.now.store(wall.millis(), Ordering::Relaxed);
@@ -207,25 +205,25 @@ impl Hub {
         self.push("findings", kind.severity, class, String::new(), Whom::Folded, &data);
     }
 
-    /// Streams that are open.
+    /// Returns the number of open streams.
     pub fn open(&self) -> usize {
         STREAMS - self.room.available_permits()
     }
 
-    /// Hears of new events.
+    /// Returns a receiver that is notified of each new event.
     pub fn news(&self) -> watch::Receiver<u64> {
         self.next.subscribe()
     }
 
-    /// Where somebody is who knows so many events of this run, the last of them this one; or who
-    /// has just looked at everything.
+    /// Returns the position of a client that has consumed `number` events, ending with `last`. Pass
+    /// `None` for a client that has just caught up.
     pub fn position(&self, number: u64, last: Option<&Told>) -> Position {
         let whole = last.map_or_else(|| self.whole.load(Ordering::Relaxed), |told| told.whole);
         Position { run: self.run.clone(), number, whole }
     }
 
-    /// The number from which somebody goes on who knows everything up to a position; nothing if
-    /// too much has happened since, or it is not known here.
+    /// Returns the sequence number at which to resume after `position`, or `None` if the events
+    /// have been evicted or the position is invalid.
     pub fn resume(&self, known: &Position) -> Option<u64> {
         let ring = lock(&self.ring);
         let next = ring.first + ring.kept.len() as u64;
@@ -236,7 +234,8 @@ impl Hub {
         (ring.since <= known.whole).then(|| later.map_or(next, |later| ring.first + later as u64))
     }
 
-    /// The first after a number that is wanted, with its own; and how many are gone before it.
+    /// Advances `next` to just past the first event that matches `filter`. Returns the number of
+    /// events evicted before they were read, and the matching event with the new value of `next`.
     pub fn after(&self, next: &mut u64, wanted: &Wanted) -> (u64, Option<(u64, Arc<Told>)>) {
         let ring = lock(&self.ring);
         let missed = ring.first.saturating_sub(*next);

@@ -1,6 +1,7 @@
-//! What the issuer says of itself, as this node last heard it: where it signs people in, and its
-//! keys. It is asked anew when a token names another key, and now and then. While it is away, what
-//! is known serves.
+//! A cache of the OIDC issuer's discovery document and signing keys (JWKS).
+//!
+//! The cache is refreshed when a token names an unknown key or the keys are stale. Cached data
+//! stays in use while the issuer is unreachable.
 
 use super::limits::{CODES, CODES_PER_SECOND, ISSUER_ASKED, ISSUER_PER_SECOND, KEYS_FRESH};
 use super::problem::Problem;
@@ -19,20 +20,19 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use threat::lock;
 
-/// The issuer that is believed, and what it said.
+/// The trusted OIDC issuer and its cached metadata.
 pub struct Issuer {
-    /// What the node is told of it.
     pub settings: OpenId,
     clock: Arc<dyn Clock>,
     asked: Rates,
-    /// Codes that it exchanged for who somebody is.
+    /// Rate limit on authorization code exchanges.
     pub exchanged: Rates,
-    /// One asks, for all who wait.
+    /// Lets one task refresh on behalf of all waiters.
     asking: tokio::sync::Mutex<()>,
     said: Mutex<Said>,
 }
 
-/// What it said, and when; nothing as long as it was not heard.
+/// The result of the last successful fetch; empty before the first.
 #[derive(Default)]
 struct Said {
     keys: Vec<Jwk>,
@@ -40,24 +40,23 @@ struct Said {
     at: Option<Duration>,
 }
 
-/// What it says of itself, by OpenID Connect Discovery.
+/// The issuer's OpenID Connect Discovery document.
 #[derive(Clone, Deserialize)]
 pub struct About {
     issuer: String,
     jwks_uri: String,
-    /// Where browsers are sent.
+    /// The endpoint that browsers are redirected to.
     pub authorization_endpoint: Option<String>,
-    /// Where a code is exchanged for who somebody is.
+    /// The endpoint that exchanges an authorization code for tokens.
     pub token_endpoint: Option<String>,
-    /// Where there may be more about somebody.
+    /// The endpoint that may return further claims about a user.
     pub userinfo_endpoint: Option<String>,
-    /// How the API shows its secret there.
+    /// The client authentication methods that the token endpoint accepts.
     #[serde(default)]
     pub token_endpoint_auth_methods_supported: Vec<String>,
 }
 
 impl Issuer {
-    /// One that was not asked yet.
     pub fn new(settings: OpenId, clock: Arc<dyn Clock>) -> Arc<Self> {
         signatures::install();
         let asked = Rates::new(Arc::clone(&clock), ISSUER_PER_SECOND, ISSUER_ASKED);
@@ -66,7 +65,7 @@ impl Issuer {
         Arc::new(Self { settings, clock, asked, exchanged, asking, said })
     }
 
-    /// The key that a token names, if the issuer has it for such signatures.
+    /// Returns the signing key named by a token's header, if the issuer has one for that algorithm.
     pub fn key(&self, header: &Header) -> Option<DecodingKey> {
         let fits = |key: &&Jwk| {
             let (common, is_for_secrets) = (&key.common, Some(PublicKeyUse::Encryption));
@@ -78,10 +77,10 @@ impl Issuer {
         keys.into_iter().find(|key| key.family() == header.alg.family())
     }
 
-    /// What it says of itself.
+    /// Returns the cached discovery document.
     ///
     /// # Errors
-    /// 503 as long as it was not heard.
+    /// Returns 503 until the first successful fetch.
     pub fn about(&self) -> Result<About, Problem> {
         lock(&self.said).about.clone().ok_or_else(|| {
             let detail = "the issuer was not reached yet: the log of this node says why";
@@ -89,14 +88,15 @@ impl Issuer {
         })
     }
 
-    /// Hears it once, if it was never heard.
+    /// Fetches the metadata unless it is already cached.
     pub async fn hear_first(&self) {
         if self.about().is_err() {
             self.hear(None).await;
         }
     }
 
-    /// Hears what the issuer says if a token needs it. Only who has an unknown key waits for it.
+    /// Refreshes the cache if the token's key is unknown or the keys are stale. Waits for the
+    /// refresh only if the key is unknown.
     pub async fn hear_for(self: &Arc<Self>, header: &Header) {
         let before = lock(&self.said).at;
         let is_old = before.is_none_or(|at| self.clock.now() >= at + KEYS_FRESH);
@@ -107,12 +107,13 @@ impl Issuer {
         let issuer = Arc::clone(self);
         let heard = tokio::spawn(async move { issuer.hear(before).await });
         if lacks {
-            // What went wrong is in the log, and the key is still unknown.
+            // A failure has been logged and leaves the key unknown.
             let _heard = heard.await.is_ok();
         }
     }
 
-    /// Asks, unless somebody heard it since, or it was asked too often.
+    /// Fetches the metadata, unless another task has done so since `before` or the rate limit is
+    /// reached.
     async fn hear(&self, before: Option<Duration>) {
         let _one = self.asking.lock().await;
         if lock(&self.said).at != before || self.asked.take("").is_err() {
@@ -147,7 +148,7 @@ fn ask(settings: &OpenId) -> Result<(About, Vec<Jwk>), String> {
     }
     let at = jwks_uri;
     let mut keys = get(at, None).map_err(|error| format!("{at}: {error}"))?;
-    // Keys of kinds that are not known here are no reason to do without the others.
+    // Skip keys of unsupported types instead of rejecting the whole set.
     let keys = keys["keys"].as_array_mut().map(std::mem::take).unwrap_or_default();
     let keys = keys.into_iter().filter_map(|key: Value| from_value(key).ok()).collect();
     Ok((about, keys))

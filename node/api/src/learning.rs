@@ -1,4 +1,4 @@
-//! Learning: how it stands, what is seen of the models, and cycles on request.
+//! Endpoints for model status, feature importance, drift and retraining.
 
 use super::Shared;
 use super::body::Object;
@@ -12,10 +12,11 @@ use models::retraining::message::{Scored, Scoring};
 use serde_json::{Map, Value, json};
 use std::sync::Arc;
 
-/// Show models and learning
+/// Get model and training status
 ///
-/// The bundle of each node, the latest cycles with their evidence, labels that wait, how the
-/// models do on findings that were labelled since, and devices that are new to them.
+/// Returns each node's model bundle, the latest training cycles with their evidence, pending
+/// labels, the models' results on findings labelled since training, and devices that the models
+/// have not seen.
 #[utoipa::path(
     get,
     path = "/api/ml/model-status",
@@ -45,9 +46,9 @@ pub async fn model_status(State(api): State<Arc<Shared>>) -> Result<Json<Value>,
     })))
 }
 
-/// Show models and learning, by POST
+/// Get model and training status (POST)
 ///
-/// The same as by GET.
+/// Identical to the GET request.
 #[utoipa::path(
     post,
     path = "/api/ml/model-status",
@@ -59,9 +60,9 @@ pub async fn post_model_status(api: State<Arc<Shared>>) -> Result<Json<Value>, P
     model_status(api).await
 }
 
-/// Say which features matter
+/// Get feature importance
 ///
-/// Of each class of events, the most important first. The shares add up to 1.
+/// Lists the features of each event class, most important first. The importances sum to 1.
 #[utoipa::path(
     get,
     path = "/api/ml/feature-importance",
@@ -83,9 +84,10 @@ pub async fn feature_importance(State(api): State<Arc<Shared>>) -> Result<Json<V
     })))
 }
 
-/// Say how far events have drifted
+/// Get drift status
 ///
-/// Of each class: whether far more rows score high than should, and how far each feature moved.
+/// For each event class, reports whether significantly more rows score high than expected, and how
+/// far each feature has shifted.
 #[utoipa::path(
     get,
     path = "/api/ml/drift-detection",
@@ -99,9 +101,10 @@ pub async fn drift_detection(State(api): State<Arc<Shared>>) -> Result<Json<Valu
     Ok(Json(json!({ "bundle": seen.bundle, "classes": seen.classes, "suggestedAction": action })))
 }
 
-/// Run a cycle of learning now
+/// Start a training cycle
 ///
-/// Who asks while one waits or runs gets its number. Its outcome is in `/api/ml/model-status`.
+/// If a cycle is already queued or running, returns its number. The outcome appears in
+/// `/api/ml/model-status`.
 #[utoipa::path(
     post,
     path = "/api/ml/retraining",
@@ -115,7 +118,7 @@ pub async fn retraining(
     Ok((StatusCode::ACCEPTED, Json(json!({ "cycle": api.cluster()?.retrain().await? }))))
 }
 
-/// Pause, pin, resume or schedule learning
+/// Pause, pin, resume or schedule retraining
 #[utoipa::path(
     patch,
     path = "/api/v1/learning",
@@ -131,10 +134,10 @@ pub async fn steer_learning(
     Ok(Json(json!(api.cluster()?.steer_learning(to).await.map_err(unfit)?)))
 }
 
-/// Score records without effect
+/// Score records without side effects
 ///
-/// By the models alone, with any registered bundle and any budget. Entities have no past but these
-/// records. Nothing is kept, learnt or reported.
+/// Uses only the models, with any registered bundle and any false-positive budget. Entities have no
+/// history beyond these records. Nothing is stored, learned or reported.
 #[utoipa::path(
     post,
     path = "/api/ml/custom-scoring",

@@ -97,22 +97,23 @@ pub use upload::Uploads;
 use utoipa_axum::router::OpenApiRouter;
 use utoipa_axum::routes;
 
-/// Pause before an address is tried again that another program has.
+/// Delay before retrying to bind an address that is in use.
 const AGAIN: Duration = Duration::from_secs(5);
 
-/// How often it is looked for what changed: an event comes so much later at most.
+/// Interval between polls for changes, and so the maximum delay that polling adds to a stream
+/// event.
 const LOOK_EVERY: Duration = Duration::from_millis(250);
 
-/// Time for this node to hear of what was agreed on.
+/// Maximum wait for this node to apply a committed command.
 const HEARD_WITHIN: Duration = Duration::from_secs(4);
 
-/// Why there is no API.
+/// An error that prevents the API from starting.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Its certificate or key.
+    /// The TLS certificate or key cannot be loaded.
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// A route does not say who may use it.
+    /// A route does not declare its required permission.
     #[error("{0}")]
     Route(String),
 }
@@ -120,46 +121,46 @@ pub enum Error {
 /// The name of the first administrator.
 pub const FIRST: &str = "admin";
 
-/// Where a link leads. Browsers do not send what follows `#`: it is in no log of a server.
+/// Returns the path of a sign-in link. The secret goes in the fragment, which browsers do not send,
+/// so it never appears in a server log.
 pub fn sign_in_path(secret: &str) -> String {
     format!("/sign-in#{secret}")
 }
 
-/// What handlers work with.
+/// State shared by all request handlers.
 pub struct Shared {
-    /// What is agreed on.
     pub agreement: Agreement,
-    /// What was found, and who has it.
     findings: Findings,
-    /// What changes.
+    /// Fans out changes to event streams.
     pub hub: Hub,
-    /// Where the audit log is kept.
+    /// The node's local copy of the audit log.
     kept_audit: Option<AuditFile>,
     audit_file_problem: Arc<audit::FileProblem>,
     clock: Arc<dyn Clock>,
-    /// The name of the cookie: browsers send those of one machine to all of its ports.
+    /// The session cookie name. It includes the cluster name because browsers send a host's cookies
+    /// to all of its ports.
     cookie: String,
-    /// Whether all goes through TLS.
+    /// Whether connections use TLS.
     secure: bool,
     rates: Rates,
-    /// Guesses of passwords, by person.
+    /// Per-user rate limit on password attempts.
     guesses: Rates,
     passwords: Passwords,
     repeats: Repeats,
     /// The ingest state of a cluster node.
     pub uploads: Option<Arc<Uploads>>,
-    /// Whoever changes a finding.
+    /// Serializes triage updates on this node.
     triage: tokio::sync::Mutex<()>,
-    /// Whose tokens count.
+    /// The trusted OIDC issuer, if configured.
     issuer: Option<Arc<Issuer>>,
-    /// Chaos experiments, where the program has what simulates.
+    /// Chaos experiments; set only if the binary includes the simulator.
     experiments: OnceLock<Arc<Experiments>>,
     /// The losses, warnings and metrics of the node's subsystems.
     pub monitor: Arc<Monitor>,
 }
 
 impl Shared {
-    /// What the API of a cluster of this name works with.
+    /// Creates the API state for the cluster named `cluster`.
     pub fn new(
         agreement: Agreement,
         findings: Findings,
@@ -191,12 +192,12 @@ impl Shared {
         }
     }
 
-    /// Chaos experiments, if there are some here.
     pub fn experiments(&self) -> Option<&Arc<Experiments>> {
         self.experiments.get()
     }
 
-    /// What was just agreed on, once this node knows it.
+    /// Polls the local control log until `query` returns a value, so that a handler can read its
+    /// own committed write.
     async fn soon<T>(&self, look: impl Fn(&ControlLog) -> Option<T>) -> Result<T, Problem> {
         let until = self.clock.now() + HEARD_WITHIN;
         while self.clock.now() < until {
@@ -221,21 +222,21 @@ pub trait Frontend: Send + Sync {
     fn findings_changed(&self, findings: &[Record]);
 }
 
-/// The API of a node, which outlives the incarnations of its actor.
+/// A node's API server. It outlives the incarnations of its actor.
 pub struct Api {
     shared: Arc<Shared>,
     frontend: Option<Arc<dyn Frontend>>,
     settings: Settings,
-    /// Where to listen; nowhere if it is off.
+    /// The configured listen address, or `None` if the API is disabled.
     wanted: Option<SocketAddr>,
-    /// Where it listens.
+    /// The bound address, once listening.
     bound: watch::Sender<Option<SocketAddr>>,
     ends: watch::Sender<bool>,
     ended: watch::Sender<bool>,
 }
 
 impl Api {
-    /// The API of a node, which listens once its [service](Self::service) runs.
+    /// Creates the API, which starts listening once its [service](Self::service) runs.
     pub fn new(mut shared: Shared, settings: Settings, wanted: Option<SocketAddr>) -> Self {
         let issuer = settings.openid.clone();
         shared.issuer = issuer.map(|issuer| Issuer::new(issuer, Arc::clone(&shared.clock)));
@@ -252,22 +253,22 @@ impl Api {
         Self { frontend: Some(Arc::new(create(Arc::clone(&self.shared)))), ..self }
     }
 
-    /// Has it run chaos experiments, too; before it listens.
+    /// Enables chaos experiments. Call this before the API starts listening.
     pub fn simulate(&self, experiments: Experiments) {
-        // They are given once.
+        // Only the first call has an effect.
         let _given = self.shared.experiments.set(Arc::new(experiments));
     }
 
-    /// The API on the findings of one run, for which nobody else is asked.
+    /// Creates a standalone API over the findings of a single run.
     pub fn alone(findings: Findings, address: SocketAddr) -> Self {
         let shared = Shared::new(Agreement::Alone(Box::default()), findings, "run", None, false);
         Self::new(shared, Settings::default(), Some(address))
     }
 
-    /// Answers until [`Self::end`].
+    /// Serves requests until [`Self::shutdown`] is called.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Returns an error if the TLS files cannot be loaded or a route declares no permission.
     pub async fn run(&self) -> Result<(), Error> {
         match self.wanted {
             Some(address) => self.listen(address).await,
@@ -275,7 +276,7 @@ impl Api {
         }
     }
 
-    /// Where it listens, once it does; nothing if it is off.
+    /// Waits until the API is listening and returns its base URL, or `None` if it is disabled.
     pub async fn address(&self) -> Option<String> {
         self.wanted?;
         let mut bound = self.bound.subscribe();
@@ -284,13 +285,13 @@ impl Api {
         Some(format!("{scheme}://{address}"))
     }
 
-    /// Tells streams of the threats that all nodes share.
+    /// Forwards changes of replicated findings to event streams, the console, traces and `changed`.
     pub fn follow_findings(&self, threats: &Replication, traces: Traces, changed: Changed) {
         let (shared, frontend) = (Arc::clone(&self.shared), self.frontend.clone());
         threats.follow(Box::new(move |records| {
             traces.told(&records);
             if changed.receiver_count() > 0 {
-                // Whoever listened may have left just now.
+                // The last receiver may have just been dropped.
                 let _ = changed.send(Arc::new(records.clone()));
             }
             frontend.iter().for_each(|frontend| frontend.findings_changed(&records));
@@ -298,13 +299,14 @@ impl Api {
         }));
     }
 
-    /// Whether nobody has signed in yet.
+    /// Returns whether no user has signed in yet.
     pub fn is_new(&self) -> bool {
         let is_new = |log: &ControlLog| log.access().people().is_empty();
         self.shared.agreement.read(is_new).unwrap_or_default()
     }
 
-    /// The path of a link for the first administrator; nothing once somebody has signed in.
+    /// Creates a sign-in link for the first administrator and returns its path. Returns `None` once
+    /// any user has signed in.
     pub async fn first_link(&self) -> Option<String> {
         if !self.is_new() {
             return None;
@@ -314,19 +316,19 @@ impl Api {
         Some(sign_in_path(&made.secret))
     }
 
-    /// Takes no more connections, and waits a moment for requests that are under way.
+    /// Stops accepting connections and waits briefly for in-flight requests.
     pub async fn end(&self) {
         let listens = self.bound.borrow().is_some();
         self.shared.hub.end();
         self.ends.send_replace(true);
         if listens {
             let mut ended = self.ended.subscribe();
-            // It is never dropped before.
+            // `self` holds the sender, so the channel cannot close first.
             let _ = tokio::time::timeout(limits::END_TIME, ended.wait_for(|ended| *ended)).await;
         }
     }
 
-    /// Answers for as long as the node runs.
+    /// Returns a service that serves requests for the lifetime of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let api = Arc::clone(self);
         Service::new("api", move |_| {
@@ -336,7 +338,7 @@ impl Api {
                     tracing::warn!("no API: {error}");
                     return Err(error.into());
                 }
-                // There is nothing to do, or nothing any more.
+                // The API is disabled or has shut down.
                 std::future::pending().await
             })
         })
@@ -348,7 +350,7 @@ impl Api {
             (Some(certificate), Some(key)) => Some(web::server(certificate, key, None, &[&TLS13])?),
             _ => None,
         };
-        // An actor that was started anew listens where the one before it did.
+        // A restarted actor binds the same address as its previous incarnation.
         let wanted = self.bound.borrow().unwrap_or(address);
         let mut told = false;
         let door = loop {
@@ -375,7 +377,7 @@ impl Api {
         Ok(())
     }
 
-    /// Tells streams what changes, and keeps the audit log.
+    /// Periodically flushes stream events and appends to the local audit file.
     async fn follow(&self) {
         let last = self.shared.kept_audit.as_ref().map_or(Ok(0), AuditFile::last);
         let mut known = last.unwrap_or_else(|error| {
@@ -414,7 +416,8 @@ impl Api {
     }
 }
 
-/// All routes with their descriptions; those of nodes and of experiments only if there are some.
+/// Returns all routes with their OpenAPI descriptions. Cluster and experiment routes are included
+/// only where available.
 fn described(in_cluster: bool, simulates: bool) -> OpenApiRouter<Arc<Shared>> {
     let routes = OpenApiRouter::new()
         .routes(routes!(health::health))
@@ -515,24 +518,23 @@ fn simulated() -> OpenApiRouter<Arc<Shared>> {
         .routes(routes!(experiments::experiment_report))
 }
 
-/// What pages may use.
+/// Accessors for console pages.
 impl Shared {
-    /// What was found.
     pub const fn findings(&self) -> &Findings {
         &self.findings
     }
 
-    /// The steady clock.
+    /// Returns the monotonic time.
     pub fn now(&self) -> Duration {
         self.clock.now()
     }
 
-    /// The time of the day.
+    /// Returns the wall-clock time.
     pub fn wall(&self) -> Timestamp {
         self.clock.wall()
     }
 
-    /// Whether all goes through TLS.
+    /// Returns whether connections use TLS.
     pub const fn is_secure(&self) -> bool {
         self.secure
     }

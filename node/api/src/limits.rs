@@ -1,136 +1,138 @@
-//! The limits of the API, each with its why.
+//! The API's limits and the reason for each value.
 
 use std::time::Duration;
 
-/// Connections at one time: the browsers of a large team with some tabs each, and their programs.
+/// Enough for a large team's browsers, with several tabs each, plus their API clients.
 pub const CONNECTIONS: usize = 4_096;
 
-/// Time for a whole head of a request, and between two requests on a connection: programs use one
-/// again within a minute. Strangers who take that long make room for others.
+/// The time allowed for a request's headers, which is also the keep-alive timeout: clients reuse a
+/// connection within a minute. Slow unauthenticated connections are evicted at the connection
+/// limit.
 pub const HEAD_TIME: Duration = Duration::from_secs(60);
 
-/// Time to shake hands for TLS: what the slowest link needs.
+/// Long enough for a TLS handshake on the slowest link.
 pub const HANDSHAKE_TIME: Duration = Duration::from_secs(10);
 
-/// Bytes of a head: a long cursor, a cookie and what browsers add.
+/// Fits a long cursor, a cookie and the usual browser headers.
 pub const HEAD_BYTES: usize = 32 << 10;
 
-/// Bytes of a body: ten thousand ids of findings.
+/// Fits 10,000 finding IDs.
 pub const BODY_BYTES: usize = 2 << 20;
 
-/// Bytes of a bundle of models, or of a file of rules or indicators, from those who may bring some:
-/// as many as nodes take.
+/// The size limit for model bundles and rule or indicator files, for callers permitted to upload
+/// them. It matches the limit that nodes enforce.
 pub const FILE_BYTES: usize = models::rollout::limits::BUNDLE_BYTES;
 
-/// Time for a body once its head is there: 2 MiB over a slow line.
+/// The time allowed for a body after its headers: enough for 2 MiB on a slow link.
 pub const BODY_TIME: Duration = Duration::from_secs(20);
 
-/// Bytes of what strangers send, who have nothing but a link or a password.
+/// The body limit for unauthenticated requests, which only carry a link or a password.
 pub const STRANGERS_BYTES: usize = 16 << 10;
 
-/// Time for a request with its body: the longest operation moves workloads.
+/// The time allowed for a whole request. The slowest operation is moving workloads.
 pub const REQUEST_TIME: Duration = Duration::from_secs(45);
 
-/// Time for requests that are under way when the node ends.
+/// The grace period for in-flight requests at shutdown.
 pub const END_TIME: Duration = Duration::from_secs(3);
 
-/// Requests a second of one person or program, and of all strangers together: a page that loads ten
-/// things five times a second.
+/// The rate limit per user or API key, and for all unauthenticated clients together. It allows a
+/// page to load ten resources five times a second.
 pub const PER_SECOND: f64 = 50.0;
 
-/// Requests that may come at once before that counts.
+/// The burst size of the request rate limit.
 pub const BURST: f64 = 200.0;
 
-/// Callers whose requests are counted: as many as there may be people and keys.
+/// The number of rate-limit buckets above which full ones are dropped. It matches the maximum
+/// number of users and keys.
 pub const CALLERS: usize = 1_024;
 
-/// Bytes of each text of an audit entry: together within the limit of the control log.
+/// The size limit for each text field of an audit entry, which keeps the entry within the control
+/// log's limit.
 pub const DETAIL_BYTES: usize = 256;
 
-/// How long a browser stays signed in.
+/// The lifetime of a browser session.
 pub const SESSION_SECS: f64 = 7.0 * 24.0 * 3_600.0;
 
-/// How long a link waits for whom it is for.
+/// The lifetime of a sign-in link.
 pub const LINK_SECS: f64 = 24.0 * 3_600.0;
 
-/// Seconds of a day.
 pub const DAY_SECS: f64 = 24.0 * 3_600.0;
 
-/// Days for which a key may hold.
+/// The permitted lifetimes of an API key, in days.
 pub const KEY_DAYS: std::ops::RangeInclusive<u16> = 1..=3_650;
 
-/// Days for which something may go unreported.
+/// The permitted lifetimes of an exception, in days.
 pub const EXCEPTION_DAYS: std::ops::RangeInclusive<u16> = 1..=3_650;
 
-/// Guesses of a person's password a second: one in five seconds finds none.
+/// The per-user rate limit on password attempts. One every five seconds defeats brute force.
 pub const GUESSES_PER_SECOND: f64 = 0.2;
 
-/// Typing errors at once.
+/// The burst size for password attempts, to allow for typos.
 pub const GUESSES: f64 = 10.0;
 
-/// How often the issuer of tokens is asked for what it says: with keys that nobody has, strangers
-/// make a node ask no more than that.
+/// The rate limit on OIDC metadata fetches. It bounds the load that tokens with made-up key IDs can
+/// cause.
 pub const ISSUER_PER_SECOND: f64 = 1.0 / 30.0;
 
-/// Questions to the issuer at once: a start, and a change of its keys soon after.
+/// The burst size for metadata fetches: startup, and a key rotation soon after.
 pub const ISSUER_ASKED: f64 = 3.0;
 
-/// Time after which the issuer's keys are asked for anew: one that was taken back counts no longer.
+/// The age at which the issuer's keys are fetched again, so that revoked keys stop working.
 pub const KEYS_FRESH: Duration = Duration::from_secs(3_600);
 
-/// Codes a second that the issuer is asked about: strangers can make some up.
+/// The rate limit on authorization code exchanges, since any client can submit made-up codes.
 pub const CODES_PER_SECOND: f64 = 5.0;
 
-/// Codes at once: a team that comes in the morning.
+/// The burst size for code exchanges: a whole team signing in at once.
 pub const CODES: f64 = 50.0;
 
-/// Seconds for somebody to show the issuer who they are: to find a telephone and type a number.
+/// The time allowed to authenticate at the issuer, including a second factor.
 pub const TRY_SECS: f64 = 600.0;
 
-/// How long somebody stays signed in whom the issuer sent: a working day, so that who leaves the
-/// company is out by the next.
+/// The lifetime of an OIDC session: one working day, so that a departed employee loses access by
+/// the next.
 pub const OPENID_SECS: f64 = 12.0 * 3_600.0;
 
-/// Findings on a page: as many as a node tells at once.
+/// The permitted page sizes for findings. The maximum is the most that a node returns per query.
 pub const PAGE: std::ops::RangeInclusive<u32> = 1..=1_000;
 
-/// Findings that one request may change.
+/// The permitted number of findings in a bulk update.
 pub const IDS: std::ops::RangeInclusive<usize> = 1..=10_000;
 
-/// Findings in one file: what a table of a spreadsheet holds without trouble.
+/// The most findings in one export, which a spreadsheet still handles well.
 pub const EXPORT: u32 = 100_000;
 
-/// Events that are kept for clients that come back: some minutes of a busy cluster.
+/// The number of events retained for reconnecting clients: several minutes of a busy cluster.
 pub const RING: usize = 8_192;
 
-/// Bytes of them.
+/// The total size of retained events.
 pub const RING_BYTES: usize = 16 << 20;
 
-/// Changes of a finding within this time are told as one.
+/// Changes to a finding within this window are sent as one event.
 pub const FOLD: Duration = Duration::from_secs(5);
 
-/// Time after which a quiet stream shows that it is there.
+/// The keep-alive interval of an idle stream.
 pub const PING: Duration = Duration::from_secs(10);
 
-/// Streams at one time, which leave connections for others.
+/// The limit on concurrent streams, which leaves connections for other requests.
 pub const STREAMS: usize = 2_048;
 
-/// Answers that are known to requests with an `Idempotency-Key`: those of a minute in which a
-/// program makes many, of which it repeats the last.
+/// The number of responses cached for `Idempotency-Key` retries. It covers about a minute of a busy
+/// client, which retries only its latest requests.
 pub const ANSWERS: usize = 1_024;
 
-/// Bytes of such an answer: ten thousand findings that were not changed, with the reasons.
+/// The size limit for a cached response: enough for 10,000 failed findings with their errors.
 pub const ANSWER_BYTES: usize = 4 << 20;
 
-/// Steps of a trend: a year by days, three months by hours.
+/// The most points in a trend: enough for a year of days or three months of hours.
 pub const POINTS: i64 = 2_400;
 
-/// Hours for which counts are predicted, as far as forecasts go.
+/// The permitted prediction horizons in hours, bounded by the forecast length.
 pub const FORECAST_HOURS: std::ops::RangeInclusive<i64> = 1..=72;
 
-/// Findings that are told as one event: their ids are some 35 KB.
+/// The most findings in one grouped event. Their IDs take about 35 KB.
 pub const FOLDED: usize = 1_000;
 
-/// Time in which nodes that hear of each other know the same: they compare every ten seconds at
-/// most, and their clocks may differ.
+/// The time within which connected nodes converge. Anti-entropy runs at least every ten seconds,
+/// and clocks may be skewed.
 pub const SETTLED: Duration = Duration::from_secs(15);

@@ -1,4 +1,4 @@
-//! Logs that programs send: judged before they are acknowledged.
+//! Log ingest endpoints. Records are analyzed before they are acknowledged.
 
 use super::Shared;
 use super::problem::Problem;
@@ -21,50 +21,50 @@ use threat::ThreatClass;
 use threat::entity::Entity;
 use utoipa::{IntoParams, ToSchema};
 
-/// How records are taken.
+/// Options for log ingestion.
 #[derive(Debug, Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Wanted {
-    /// What the answer promises: that verdicts are on one disk (`local`, the usual), on two of the
-    /// region (`region`), or in two regions (`global`).
+    /// The durability guaranteed by a successful response: verdicts are on one disk (`local`, the
+    /// default), on two disks in the region (`region`), or in two regions (`global`).
     durability: Option<String>,
-    /// The zone of timestamps that name none: an offset such as `-05:00`, or an IANA name.
+    /// The time zone for timestamps without one: an offset such as `-05:00`, or an IANA name.
     #[serde(rename = "timezone")]
     #[param(rename = "timezone")]
     _timezone: Option<String>,
 }
 
-/// What became of records.
+/// The result of ingesting records.
 #[derive(Serialize, ToSchema)]
 pub struct Taken {
-    /// Events that have a verdict.
+    /// The number of events analyzed.
     events: u64,
-    /// Records that could not be read.
+    /// The number of records that could not be parsed.
     set_aside: u64,
-    /// Some of them.
+    /// A sample of the records that could not be parsed.
     examples: Vec<SetAside>,
-    /// Those of `events` that no parser or rule covers, by the program that wrote them.
+    /// The number of `events` that no parser or rule covers, by originating program.
     unrecognised: BTreeMap<String, u64>,
 }
 
-/// A record that could not be read.
+/// A record that could not be parsed.
 #[derive(Serialize, ToSchema)]
 struct SetAside {
-    /// Its line.
+    /// The line number.
     line: u64,
-    /// Why.
+    /// The parse error.
     reason: String,
-    /// How it begins.
+    /// The start of the record.
     begins: String,
 }
 
-/// Send records of a log
+/// Ingest log records
 ///
-/// The body has whole records as they lie in a file, in any format that Watchfire reads, such as
-/// JSON lines, syslog, Zeek, or CSV with its header, packed by gzip or not. The answer comes when
-/// all of them have verdicts; what they tell is among the findings a moment later. A retry with
-/// the same `Idempotency-Key` header and body is analyzed once, at any node.
+/// The body holds complete records as they appear in a log file, optionally gzip-compressed, in any
+/// supported format, such as JSON lines, syslog, Zeek, or CSV with a header. The response is sent
+/// once all records have been analyzed; the resulting findings appear shortly after. A retry with
+/// the same `Idempotency-Key` header and body is analyzed only once, on any node.
 #[utoipa::path(
     post,
     path = "/api/v1/logs",
@@ -106,23 +106,24 @@ pub fn parse_failure(outcome: &Outcome) -> Option<String> {
     Some(format!("no record could be parsed ({count} rejected); line {line}: {reason}"))
 }
 
-/// What records tell.
+/// The findings and incidents for the submitted records.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Told {
-    /// Events that have a verdict.
+    /// The number of events analyzed.
     events: u64,
-    /// Records that could not be read.
+    /// The number of records that could not be parsed.
     set_aside: u64,
-    /// Threats that they are part of, the most severe first.
+    /// The findings that the records contributed to, most severe first.
     threats: Vec<ThreatView>,
-    /// The same as stories for people, with what to do, as `/api/v1/incidents` has them.
+    /// The same findings grouped into incidents with recommended steps, in the format of
+    /// `/api/v1/incidents`.
     #[schema(value_type = Vec<Object>)]
     incidents: Vec<Value>,
 }
 
 impl Shared {
-    /// Has records judged, and tells what they are part of.
+    /// Analyzes an upload and returns those of its findings that pass `filter`.
     async fn told(
         &self,
         upload: &Upload,
@@ -142,9 +143,9 @@ impl Shared {
     }
 }
 
-/// Judge records now
+/// Analyze records in real time
 ///
-/// As `POST /api/v1/logs`; the answer has the threats that the records are part of.
+/// Like `POST /api/v1/logs`, but also returns the findings that the records contributed to.
 #[utoipa::path(
     post,
     path = "/api/threat/detect-realtime",
@@ -157,10 +158,9 @@ pub async fn detect(State(api): State<Arc<Shared>>, upload: Upload) -> Result<Js
     api.told(&upload, |_| true).await
 }
 
-/// Judge what accounts do
+/// Analyze account and host behavior
 ///
-/// As `detect-realtime`; the answer has threats about accounts, and about hosts that behave unlike
-/// themselves.
+/// Like `detect-realtime`, but returns only findings about accounts and about anomalous hosts.
 #[utoipa::path(
     post,
     path = "/api/threat/analyze-behavior",
@@ -180,10 +180,10 @@ pub async fn behaviour(
     api.told(&upload, is_behaviour).await
 }
 
-/// Judge network traffic
+/// Analyze network traffic
 ///
-/// As `detect-realtime`; the answer has threats that hosts are to the network, not what was done on
-/// a host itself.
+/// Like `detect-realtime`, but returns only findings about the network activity of hosts, not about
+/// activity on a host itself.
 #[utoipa::path(
     post,
     path = "/api/threat/monitor-network",

@@ -1,4 +1,4 @@
-//! Members of a cluster, names that are barred, and flags.
+//! Endpoints for cluster membership, the certificate deny list and flags.
 
 use super::Shared;
 use super::body::Object;
@@ -36,18 +36,18 @@ pub async fn members(State(api): State<Arc<Shared>>) -> Result<Json<Map<String, 
     Ok(Json(answers.into_iter().map(value).collect()))
 }
 
-/// Whether a member votes.
+/// A request to promote or demote a member.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Vote {
-    /// Whether it does.
+    /// Whether the member should be a voter.
     votes: bool,
-    /// Say who would vote, and change nothing.
+    /// Dry run: return the resulting voters without changing anything.
     #[serde(default)]
     plan: bool,
 }
 
-/// Give a member a vote, or take it
+/// Promote a member to voter, or demote it
 #[utoipa::path(
     put,
     path = "/api/v1/members/{name}/vote",
@@ -66,22 +66,23 @@ pub async fn vote(
     api.member(&name, change, plan).await
 }
 
-/// How a member goes.
+/// Options for removing a member.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Removal {
-    /// Bar its name first, so that its key is useless at once.
+    /// Add the member to the certificate deny list first, so that its key stops working
+    /// immediately.
     #[serde(default)]
     bar: bool,
-    /// Say who would vote, and change nothing.
+    /// Dry run: return the resulting voters without changing anything.
     #[serde(default)]
     plan: bool,
 }
 
-/// Remove a member for good
+/// Remove a member permanently
 ///
-/// Its workloads move to others first.
+/// The member's workloads move to other nodes first.
 #[utoipa::path(
     delete,
     path = "/api/v1/members/{name}",
@@ -113,7 +114,7 @@ impl Shared {
     }
 }
 
-/// List barred names
+/// List the certificate deny list
 #[utoipa::path(
     get,
     path = "/api/v1/barred",
@@ -126,19 +127,19 @@ pub async fn barred(State(api): State<Arc<Shared>>) -> Result<Json<Barred>, Prob
     Ok(Json(api.cluster()?.barred().await?))
 }
 
-/// Whose name it is.
+/// The kind of principal that a certificate identifies.
 #[derive(Clone, Copy, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Whose {
-    /// A node's.
+    /// A node.
     Node,
-    /// An operator's.
+    /// An operator.
     Operator,
 }
 
-/// Bar a name
+/// Add a name to the certificate deny list
 ///
-/// No node takes its certificates any more.
+/// All nodes reject certificates issued to this name.
 #[utoipa::path(
     put,
     path = "/api/v1/barred/{whose}/{name}",
@@ -156,7 +157,7 @@ pub async fn bar(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Let a barred name in again
+/// Remove a name from the certificate deny list
 #[utoipa::path(
     delete,
     path = "/api/v1/barred/{whose}/{name}",
@@ -189,11 +190,11 @@ pub async fn flags(
     Ok(Json(api.cluster()?.flags(false).await?.1))
 }
 
-/// A flag.
+/// A request to set a flag.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Flag {
-    /// Its value.
+    /// The new value.
     value: String,
 }
 

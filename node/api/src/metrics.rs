@@ -1,5 +1,5 @@
-//! What this node counts, for Prometheus. Names keep to its rules: base units, and nothing by which
-//! series grow without end.
+//! The node's Prometheus metrics. They follow Prometheus conventions: base units, and no labels of
+//! unbounded cardinality.
 
 use super::Shared;
 use super::problem::Problem;
@@ -18,7 +18,7 @@ use serde_json::Value;
 use std::sync::Arc;
 use threat::{DetectorKind, Severity, Timestamp};
 
-/// The text of metrics as Prometheus reads it.
+/// The content type of the Prometheus text format.
 const TEXT: &str = "text/plain; version=0.0.4";
 
 fn write_node(out: &mut Metrics, status: &NodeStatus, (serving, durable): (bool, bool)) {
@@ -55,7 +55,7 @@ fn write_node(out: &mut Metrics, status: &NodeStatus, (serving, durable): (bool,
     out.add(("threats_equal", "gauge", "Whether a peer knew the same threats."), equal);
 }
 
-/// Open threats, which are the same on all nodes.
+/// Adds the counts of open findings, which are the same on all nodes.
 fn write_open(out: &mut Metrics, open: &[(String, u64)]) {
     let labels: Vec<_> =
         open.iter().map(|(severity, count)| ([("severity", &**severity)], *count)).collect();
@@ -64,7 +64,7 @@ fn write_open(out: &mut Metrics, open: &[(String, u64)]) {
     out.add(("threats_open", "gauge", help), open);
 }
 
-/// What will hurt the node.
+/// Adds the number of health warnings and the certificate expiry time.
 fn write_health(out: &mut Metrics, health: &HealthView, now: Timestamp) {
     let help = "What will hurt the node before long: `watchfire cluster status` says what.";
     out.one(("warnings", "gauge", help), health.warnings.len() as f64);
@@ -75,12 +75,12 @@ fn write_health(out: &mut Metrics, health: &HealthView, now: Timestamp) {
     }
 }
 
-/// Detectors that shards go on without.
+/// Adds, for each detector, the number of shards on which its circuit breaker is not closed.
 fn write_detectors(out: &mut Metrics, actors: &[ActorView]) {
     let ensembles = actors.iter().filter(|actor| actor.path.ends_with("/ensemble"));
     let states: Vec<Value> =
         ensembles.filter_map(|actor| serde_json::from_str(actor.state.as_deref()?).ok()).collect();
-    // A breaker is there once its detector was asked.
+    // A breaker exists only after its detector's first call.
     let is_out = |state: &&Value, detector: &str| {
         state["breakers"][detector]["state"].as_str().is_some_and(|state| state != "closed")
     };
@@ -112,13 +112,13 @@ fn write_actors(out: &mut Metrics, actors: &[ActorView]) {
 }
 
 impl Shared {
-    /// Open threats by severity.
+    /// Returns the number of open findings per severity.
     async fn open_threats(&self) -> Result<Vec<(String, u64)>, Problem> {
         let (mut all, mut graver) = (Vec::new(), 0);
         for severity in Severity::ALL.into_iter().rev() {
             let query = Query { open: true, severity: Some(severity), most: 0, ..Query::default() };
             let matching = self.findings.threats(query).await?.matching;
-            // Some may have come between two questions.
+            // Findings may change between two queries.
             all.push((level(severity), matching.saturating_sub(graver)));
             graver = matching;
         }
@@ -126,9 +126,9 @@ impl Shared {
     }
 }
 
-/// Read metrics
+/// Get Prometheus metrics
 ///
-/// Of this node, in the format of Prometheus.
+/// Returns this node's metrics in the Prometheus text format.
 #[utoipa::path(
     get,
     path = "/metrics",

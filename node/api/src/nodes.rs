@@ -1,4 +1,4 @@
-//! Regions, workloads, actors and forecasts of a cluster, in the JSON that commands print.
+//! Endpoints for regions, workloads, actors and forecasts. They return the same JSON as the CLI.
 
 use super::Shared;
 use super::body::Object;
@@ -14,10 +14,10 @@ use std::sync::Arc;
 use utoipa::{IntoParams, ToSchema};
 
 impl Shared {
-    /// The cluster.
+    /// Returns the cluster client.
     ///
     /// # Errors
-    /// 404 when there is none.
+    /// Returns 404 in standalone mode.
     pub(super) fn cluster(&self) -> Result<&Cluster, Problem> {
         self.findings.cluster().ok_or_else(|| {
             Problem::new(StatusCode::NOT_FOUND, "these are the findings of one run, not a cluster")
@@ -37,28 +37,27 @@ pub async fn regions(State(api): State<Arc<Shared>>) -> Result<Json<Value>, Prob
     Ok(Json(json!(api.cluster()?.regions().await?)))
 }
 
-/// An order for a region.
+/// A request to take a region out of service.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewOrder {
-    /// `drain`: its nodes hand over what they have. `failover`: it counts as failed. `isolate`: it
-    /// counts as cut off.
+    /// `drain` moves workloads off the region's nodes gracefully, `failover` treats the region as
+    /// failed, and `isolate` treats it as partitioned.
     #[schema(value_type = String, example = "drain")]
     order: Order,
-    /// Say what would move, and change nothing.
+    /// Dry run: list the workloads that would move.
     #[serde(default)]
     plan: bool,
-    /// Why: it is for the audit log, which notes what is sent.
+    /// The reason, recorded in the audit log with the request body.
     #[serde(default)]
     #[schema(example = "maintenance")]
     #[allow(dead_code, reason = "it is noted with all that is sent")]
     reason: Option<String>,
 }
 
-/// Order a region to be emptied
+/// Drain, fail over or isolate a region
 ///
-/// The answer comes when its workloads have moved, or after twenty seconds with those that have
-/// not.
+/// Responds once the region's workloads have moved, or after 20 seconds with those that have not.
 #[utoipa::path(
     put,
     path = "/api/v1/regions/{name}/order",
@@ -80,7 +79,7 @@ pub async fn order(
     }))
 }
 
-/// End the order for a region
+/// Return a region to service
 #[utoipa::path(
     delete,
     path = "/api/v1/regions/{name}/order",
@@ -96,20 +95,20 @@ pub async fn end_order(
     Ok(Json(json!(api.cluster()?.order(&name, None).await?)))
 }
 
-/// Where a workload is to go.
+/// A request to move a workload.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Owner {
-    /// The name of the node.
+    /// The name of the target node.
     node: String,
-    /// Say what would be done, and change nothing.
+    /// Dry run: describe the move without applying it.
     #[serde(default)]
     plan: bool,
 }
 
 /// Move a workload to a node
 ///
-/// The region of the node becomes its home.
+/// The node's region becomes the workload's home region.
 #[utoipa::path(
     put,
     path = "/api/v1/workloads/{number}/owner",
@@ -148,18 +147,18 @@ pub async fn actors(State(api): State<Arc<Shared>>) -> Result<Json<Vec<Value>>, 
     Ok(Json(nodes.iter().map(value).collect()))
 }
 
-/// What is to be forecast.
+/// Selects the series to forecast.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
 pub struct Subject {
-    /// Of this region; without, of all together.
+    /// The region. Defaults to all regions combined.
     region: Option<String>,
-    /// Of this class of threats or events; without, of each and of all together.
+    /// The finding or event class. Defaults to each class and their total.
     class: Option<String>,
 }
 
-/// Forecast the next days
+/// Get forecasts for the coming days
 #[utoipa::path(
     get,
     path = "/api/v1/forecasts",

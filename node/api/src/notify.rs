@@ -1,4 +1,4 @@
-//! Targets that are told of findings. What is secret in them comes in and never goes out.
+//! Endpoints for notification channels. Channel secrets are write-only.
 
 use super::Shared;
 use super::problem::{Problem, unfit};
@@ -15,28 +15,29 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Where the routes begin whose bodies have secrets.
+/// The path prefix of the routes whose bodies contain secrets.
 pub const TARGETS: &str = "/api/v1/notify/targets/";
 
-/// All targets.
+/// All notification channels.
 #[derive(Serialize, ToSchema)]
 pub struct Targets {
-    /// By name.
+    /// The channels, ordered by name.
     targets: Vec<View>,
-    /// Nodes that do not answer, with the reason.
+    /// Unreachable nodes, each with its error.
     missing: BTreeMap<String, String>,
 }
 
-/// What became of messages.
+/// The delivery log.
 #[derive(Serialize, ToSchema)]
 pub struct Messages {
-    /// The latest last.
+    /// The deliveries, oldest first.
     messages: Vec<Noted>,
-    /// Nodes that do not answer, with the reason.
+    /// Unreachable nodes, each with its error.
     missing: BTreeMap<String, String>,
 }
 
-/// What the audit log has of a target that is added: what it is, and nothing secret.
+/// Returns the audit detail for a channel definition: its type, destination and filter, without
+/// secrets.
 pub fn noted(body: &[u8]) -> String {
     match serde_json::from_slice::<Wanted>(body) {
         Ok(wanted) => {
@@ -47,9 +48,9 @@ pub fn noted(body: &[u8]) -> String {
     }
 }
 
-/// List targets that are told of findings
+/// List notification channels
 ///
-/// Without what is secret in them.
+/// Secrets are omitted.
 #[utoipa::path(
     get,
     path = "/api/v1/notify/targets",
@@ -62,9 +63,10 @@ pub async fn targets(State(api): State<Arc<Shared>>) -> Result<Json<Targets>, Pr
     Ok(Json(Targets { targets, missing }))
 }
 
-/// Add or change a target
+/// Add or update a notification channel
 ///
-/// It is told of what is found from now on. One that is changed gets what it has missed.
+/// A new channel is notified of findings from this point on. An updated channel also receives the
+/// notifications it missed.
 #[utoipa::path(
     put,
     path = "/api/v1/notify/targets/{name}",
@@ -80,14 +82,14 @@ pub async fn put_target(
     Path(name): Path<String>,
     body: Bytes,
 ) -> Result<StatusCode, Problem> {
-    // The words of the reader may repeat what is secret.
+    // Serde's error message could quote a secret.
     let wanted = serde_json::from_slice::<Wanted>(&body)
         .map_err(|error| Problem::new(StatusCode::UNPROCESSABLE_ENTITY, unread(&error)))?;
     api.cluster()?.add_target(&name, wanted, &caller.name).await.map_err(unfit)?;
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Remove a target
+/// Remove a notification channel
 #[utoipa::path(
     delete,
     path = "/api/v1/notify/targets/{name}",
@@ -104,7 +106,7 @@ pub async fn remove_target(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Send a test message to a target
+/// Send a test notification
 #[utoipa::path(
     post,
     path = "/api/v1/notify/targets/{name}/test",
@@ -124,9 +126,9 @@ pub async fn test_target(
     }
 }
 
-/// List messages to targets
+/// List recent deliveries
 ///
-/// What was sent of late, and why something was not taken.
+/// Returns recent notifications, with the error for each failed delivery.
 #[utoipa::path(
     get,
     path = "/api/v1/notify/log",

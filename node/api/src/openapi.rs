@@ -4,10 +4,11 @@ use super::problem::PROBLEM;
 use serde_json::{Value, json};
 use utoipa::openapi::OpenApi;
 
-/// The description of all routes, with what holds for each of them.
+/// Builds the OpenAPI document, adding the security schemes and error responses common to all
+/// routes.
 ///
 /// # Errors
-/// When it is no JSON, which it always is.
+/// Returns an error if serialization fails, which is not expected.
 pub fn describe(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     let mut all = serde_json::to_value(routes)?;
     all["info"] = json!({
@@ -45,7 +46,7 @@ pub fn describe(routes: &OpenApi) -> Result<Value, serde_json::Error> {
     Ok(all)
 }
 
-/// The order of the parts of the page, with what each is about.
+/// The page's sections in order, as (OpenAPI tag, description).
 pub const TAGS: [(&str, &str); 8] = [
     ("findings", "What was found, why, and what became of it."),
     ("logs", "What is to be judged."),

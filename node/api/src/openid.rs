@@ -1,7 +1,8 @@
-//! People sign in through the issuer: the authorization code flow of OpenID Connect, with PKCE.
+//! OIDC sign-in, using the authorization code flow with PKCE.
 //!
-//! All that a try needs follows from one secret in a cookie of the browser that began it. So any
-//! node can end what another began, and nobody ends what they did not begin.
+//! The state, nonce and verifier of a login attempt are all derived from one secret in a browser
+//! cookie. Any node can therefore complete a login that another started, and only the browser that
+//! started it can do so.
 
 use super::guard::shown;
 use super::issuer::{About, Issuer};
@@ -29,13 +30,13 @@ use ring::digest::{SHA256, digest};
 use serde_json::Value;
 use std::sync::Arc;
 
-/// What the issuer gets and gives back in one try of somebody to sign in.
+/// The values derived from the secret of one login attempt.
 struct Try {
-    /// Comes back with the browser.
+    /// Returned in the redirect; protects against CSRF.
     state: String,
-    /// Comes back in what the issuer signs.
+    /// Returned in the ID token; protects against replay.
     nonce: String,
-    /// Shows the issuer that who exchanges the code is who asked for it.
+    /// The PKCE verifier, which proves that the client exchanging the code requested it.
     verifier: String,
 }
 
@@ -53,10 +54,10 @@ impl Try {
 }
 
 impl Shared {
-    /// The issuer through which people sign in, and what it calls this API.
+    /// Returns the issuer and this API's client ID.
     ///
     /// # Errors
-    /// 404 when there is none.
+    /// Returns 404 if OIDC sign-in is not configured.
     pub fn signs_in(&self) -> Result<(&Arc<Issuer>, &str), Problem> {
         let issuer = self.issuer.as_ref();
         issuer.and_then(|issuer| Some((issuer, issuer.settings.client_id.as_deref()?))).ok_or_else(
@@ -68,12 +69,12 @@ impl Shared {
         )
     }
 
-    /// The name of the cookie of a try.
+    /// Returns the name of the cookie that holds a login attempt's secret.
     pub fn try_cookie(&self) -> String {
         format!("{}-openid", self.cookie)
     }
 
-    /// Where the issuer sends browsers back to.
+    /// Returns the URI that the issuer redirects browsers back to.
     fn way_back(&self, settings: &OpenId, headers: &HeaderMap) -> String {
         let host = headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let scheme = if self.secure { "https" } else { "http" };
@@ -83,10 +84,10 @@ impl Shared {
     }
 }
 
-/// Sign in through the issuer
+/// Start an OpenID Connect sign-in
 ///
-/// For browsers: the issuer of the node's configuration asks who it is, and sends it back to
-/// `/sign-in` with a code for `POST /api/v1/sessions`.
+/// For browsers. Redirects to the configured issuer, which authenticates the user and redirects
+/// back to `/sign-in` with a code for `POST /api/v1/sessions`.
 #[utoipa::path(
     get,
     path = "/api/v1/openid",
@@ -129,11 +130,12 @@ fn refused(detail: &str) -> Problem {
     Problem::new(StatusCode::UNAUTHORIZED, detail)
 }
 
-/// A session for whom the issuer sent back with a code.
+/// Exchanges an authorization code, creates or updates the user, and returns a new session for the
+/// caller to commit.
 ///
 /// # Errors
-/// 401 when the code or the answer to it does not count, 403 when whoever it is may do nothing
-/// here, 503 when the issuer does not answer.
+/// Returns 401 if the code or the ID token is invalid, 403 if the user has no access, and 503 if
+/// the issuer is unreachable.
 pub async fn end(
     api: &Shared,
     headers: &HeaderMap,
@@ -169,7 +171,7 @@ pub async fn end(
     if claims["nonce"] != *nonce || for_others {
         return Err(refused("the issuer's answer belongs to another sign-in: begin again"));
     }
-    // Some issuers tell groups there alone.
+    // Some issuers report groups only through the UserInfo endpoint.
     if let Some(Value::Object(more)) = more.filter(|more| more["sub"] == claims["sub"])
         && let Some(claims) = claims.as_object_mut()
     {
@@ -185,7 +187,7 @@ pub async fn end(
         (caller.name.clone(), caller.role, caller.regions.clone(), api.clock.wall());
     let person = match known {
         (Some(before), limited) if (before, &limited) == (role, &regions) => None,
-        // Nodes of the release before read this, too.
+        // Prefer the command that nodes on the previous release can also read.
         (_, limited) if limited.is_empty() && regions.is_empty() => {
             Some(Command::PutPerson { name, role, locked: false, now })
         }
@@ -197,7 +199,7 @@ pub async fn end(
     Ok(pass(Kind::Session, &caller.name, Role::Viewer, &caller.name, OPENID_SECS))
 }
 
-/// What the issuer signs for a code, and what else it tells of whoever it is.
+/// Exchanges an authorization code. Returns the ID token and, if available, the UserInfo claims.
 fn exchange(
     about: &About,
     settings: &OpenId,

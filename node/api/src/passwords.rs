@@ -1,4 +1,4 @@
-//! Passwords, by Argon2id with its usual cost. Only hashes are kept.
+//! Password hashing with Argon2id at its default cost. Only hashes are stored.
 
 use super::problem::Problem;
 use actors::ports::Threads;
@@ -11,17 +11,18 @@ use std::sync::Arc;
 use threat::Text;
 use tokio::sync::Semaphore;
 
-/// Passwords that are looked at at one time: each takes 19 MiB and a processor for a moment.
+/// Each hash takes 19 MiB and briefly occupies a CPU.
 const AT_ONCE: usize = 2;
 
-/// Characters of a password: what is shorter is guessed, what is longer is no password.
+/// The permitted password lengths in characters. Shorter ones are guessable.
 pub const LENGTH: RangeInclusive<usize> = 12..=128;
 
-/// What stands in the place of the hash of somebody who has none, so that a guess takes as long.
+/// Verified in place of a missing hash, so that timing does not reveal whether a user has a
+/// password.
 const NOBODY: &str = "$argon2id$v=19$m=19456,t=2,p=1$AAAAAAAAAAAAAAAAAAAAAA\
                       $AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
 
-/// Where passwords are looked at.
+/// Hashes and verifies passwords on blocking threads, with bounded concurrency.
 pub struct Passwords {
     room: Arc<Semaphore>,
     threads: Threads,
@@ -34,10 +35,10 @@ impl Default for Passwords {
 }
 
 impl Passwords {
-    /// The hash of a new password.
+    /// Hashes a new password.
     ///
     /// # Errors
-    /// 422 when it is too short or too long.
+    /// Returns 422 if the password is too short or too long.
     pub async fn hash(&self, password: String) -> Result<Text, Problem> {
         if !LENGTH.contains(&password.chars().count()) {
             let (least, most) = (LENGTH.start(), LENGTH.end());
@@ -52,10 +53,10 @@ impl Passwords {
         hash.await?.map_err(|error| Problem::new(StatusCode::INTERNAL_SERVER_ERROR, error))
     }
 
-    /// Whether a password is the one of a hash.
+    /// Returns whether `password` matches `hash`.
     ///
     /// # Errors
-    /// 503 when the node is about to end.
+    /// Returns 503 if the node is shutting down.
     pub async fn fits(&self, password: String, hash: Option<Text>) -> Result<bool, Problem> {
         self.look(move || {
             let known = hash.as_deref().unwrap_or(NOBODY);
@@ -73,7 +74,7 @@ impl Passwords {
             .acquire_owned()
             .await
             .map_err(|error| ending(error.to_string()))?;
-        // The work goes on when its asker is gone, and keeps its room until then.
+        // The job outlives a cancelled caller, so it holds the permit itself.
         let looked = self.threads.wait(move || (look(), room).0).await;
         looked.map_err(|error| ending(error.to_string()))
     }

@@ -1,4 +1,4 @@
-//! Who may sign in: people, links that invite them, and keys of programs.
+//! Endpoints for users, invitation links and API keys.
 
 use super::body::Object;
 use super::limits::{DAY_SECS, KEY_DAYS, LINK_SECS};
@@ -18,21 +18,21 @@ use text::time;
 use threat::Text;
 use utoipa::ToSchema;
 
-/// Somebody who may sign in.
+/// A user account.
 #[derive(Serialize, ToSchema)]
 pub struct PersonView {
-    /// Their name.
+    /// The user's name.
     name: String,
-    /// Their role.
+    /// The user's role.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
-    /// Whether they are kept out.
+    /// Whether the user is disabled.
     locked: bool,
-    /// Whether they have a password.
+    /// Whether the user has set a password.
     has_password: bool,
-    /// Since when they are known.
+    /// The time at which the account was created.
     since: String,
-    /// The regions in which they may change something; none for all.
+    /// The regions in which the user may make changes. Empty means all.
     regions: Vec<String>,
 }
 
@@ -53,60 +53,61 @@ fn texts(regions: &BTreeSet<Text>) -> Vec<String> {
     regions.iter().map(ToString::to_string).collect()
 }
 
-/// What a person may do.
+/// An update to a user's access.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PersonChange {
-    /// Their role.
+    /// The user's role.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
-    /// Keeps them out at once, until it is lifted.
+    /// Disables the user immediately, until set back to false.
     #[serde(default)]
     locked: bool,
-    /// The regions in which they may change something, none for all; without it, that stays.
+    /// The regions in which the user may make changes. Empty means all; omit to leave them
+    /// unchanged.
     regions: Option<Vec<String>>,
 }
 
-/// Somebody to invite.
+/// A request to invite a user.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Invitation {
-    /// The name of the person.
+    /// The user's name.
     #[schema(example = "ann", min_length = 1, max_length = 64)]
     name: String,
-    /// The role that a new person gets.
+    /// The role, if the user is new.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
-    /// The regions in which a new person may change something; none for all.
+    /// The regions in which a new user may make changes. Empty means all.
     #[serde(default)]
     regions: Vec<String>,
 }
 
-/// A link that signs in once.
+/// A single-use sign-in link.
 #[derive(Serialize, ToSchema)]
 pub struct Invited {
-    /// The path of the link; the address of any node's API goes before it.
+    /// The link's path. Prefix it with the API address of any node.
     #[schema(example = "/sign-in#wfl_…")]
     link: String,
-    /// When it ends.
+    /// The expiry time.
     until: String,
 }
 
-/// A program that gets a key.
+/// A request to create an API key.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct NewKey {
-    /// What the program is called.
+    /// The name of the client that uses the key.
     #[schema(example = "nightly-report", min_length = 1, max_length = 64)]
     name: String,
-    /// What it may do.
+    /// The key's role.
     #[schema(value_type = String, example = "viewer")]
     role: Role,
-    /// After how many days it ends.
+    /// The number of days until the key expires.
     #[serde(default = "usual_days")]
     #[schema(minimum = 1, maximum = 3650, default = 90)]
     days: u16,
-    /// The regions in which it may change something; none for all.
+    /// The regions in which the key may make changes. Empty means all.
     #[serde(default)]
     regions: Vec<String>,
 }
@@ -115,34 +116,34 @@ const fn usual_days() -> u16 {
     90
 }
 
-/// A key, which is told once.
+/// A new API key. The secret is shown only once.
 #[derive(Serialize, ToSchema)]
 pub struct KeyMade {
-    /// Goes into `Authorization: Bearer KEY`.
+    /// The secret, for `Authorization: Bearer KEY`.
     key: String,
-    /// How it is named from now on.
+    /// The key's ID.
     id: String,
-    /// When it ends.
+    /// The expiry time.
     until: String,
 }
 
-/// A key without its secret.
+/// An API key, without its secret.
 #[derive(Serialize, ToSchema)]
 pub struct KeyView {
-    /// The beginning of the hash of the key.
+    /// The key's ID, which is a prefix of its hash.
     id: String,
-    /// The program.
+    /// The name of the client that uses the key.
     name: String,
-    /// What it may do.
+    /// The key's role.
     #[schema(value_type = String, example = "viewer")]
     role: Role,
-    /// Who made it.
+    /// The user that created the key.
     by: String,
-    /// Since when it counts.
+    /// The creation time.
     since: String,
-    /// When it ends.
+    /// The expiry time.
     until: String,
-    /// The regions in which it may change something; none for all.
+    /// The regions in which the key may make changes. Empty means all.
     regions: Vec<String>,
 }
 
@@ -160,7 +161,7 @@ impl KeyView {
     }
 }
 
-/// List people
+/// List users
 #[utoipa::path(
     get,
     path = "/api/v1/people",
@@ -175,7 +176,7 @@ pub async fn people(State(api): State<Arc<Shared>>) -> Result<Json<Vec<PersonVie
     Ok(Json(all?))
 }
 
-/// Change what a person may do
+/// Update a user's access
 #[utoipa::path(
     put,
     path = "/api/v1/people/{name}",
@@ -210,7 +211,7 @@ pub async fn change_person(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Whether nobody else could let people in.
+/// Returns whether `name` is the only enabled administrator that is not limited to regions.
 fn is_last_admin(log: &ControlLog, name: &str) -> bool {
     let people = log.access().people().iter();
     let admins = people.filter(|(_, one)| one.role == Role::Admin && !one.locked);
@@ -218,7 +219,7 @@ fn is_last_admin(log: &ControlLog, name: &str) -> bool {
     everywhere.map(|(name, _)| &**name).eq([name])
 }
 
-/// Remove a person
+/// Remove a user
 #[utoipa::path(
     delete,
     path = "/api/v1/people/{name}",
@@ -239,10 +240,10 @@ pub async fn remove_person(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Invite a person
+/// Invite a user
 ///
-/// The link signs them in once, within a day. For a person who is known it is a new way in: the
-/// role stays.
+/// The link can be used once, within a day. For an existing user it is a new sign-in link and does
+/// not change the role.
 #[utoipa::path(
     post,
     path = "/api/v1/links",
@@ -262,7 +263,7 @@ pub async fn invite(
     Ok((StatusCode::CREATED, Json(Invited { link, until: time(made.until) })))
 }
 
-/// List keys of programs
+/// List API keys
 #[utoipa::path(
     get,
     path = "/api/v1/keys",
@@ -278,7 +279,7 @@ pub async fn keys(State(api): State<Arc<Shared>>) -> Result<Json<Vec<KeyView>>, 
     Ok(Json(all?))
 }
 
-/// Make a key for a program
+/// Create an API key
 #[utoipa::path(
     post,
     path = "/api/v1/keys",
@@ -304,7 +305,7 @@ pub async fn make_key(
     Ok((StatusCode::CREATED, Json(KeyMade { key: made.secret, id, until })))
 }
 
-/// Revoke a key
+/// Revoke an API key
 #[utoipa::path(
     delete,
     path = "/api/v1/keys/{id}",

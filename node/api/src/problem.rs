@@ -1,4 +1,4 @@
-//! What went wrong, as [RFC 9457](https://www.rfc-editor.org/rfc/rfc9457) has it.
+//! Error responses as [RFC 9457](https://www.rfc-editor.org/rfc/rfc9457) problem details.
 
 use admin::Error;
 use axum::http::header::{CONTENT_TYPE, RETRY_AFTER, WWW_AUTHENTICATE};
@@ -8,10 +8,10 @@ use regions::control_log::Refusal;
 use serde::Serialize;
 use utoipa::ToSchema;
 
-/// The media type of a problem.
+/// The media type of problem details.
 pub const PROBLEM: &str = "application/problem+json";
 
-/// Why a request was not done.
+/// An error response in the RFC 9457 format.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, ToSchema)]
 #[schema(example = json!({
     "type": "about:blank",
@@ -20,22 +20,21 @@ pub const PROBLEM: &str = "application/problem+json";
     "detail": "the role viewer has no permission for threats:write"
 }))]
 pub struct Problem {
-    /// Always `about:blank`: the status tells what kind of problem it is.
+    /// Always `about:blank`: the status code identifies the kind of problem.
     #[serde(rename = "type")]
     kind: &'static str,
-    /// The status in words.
+    /// The reason phrase of the status code.
     title: &'static str,
-    /// The status.
+    /// The HTTP status code.
     status: u16,
-    /// What is wrong here, and what to do.
+    /// A description of the error and how to resolve it.
     pub(super) detail: String,
-    /// After how many seconds it may be tried again.
+    /// The `Retry-After` value in seconds.
     #[serde(skip)]
     again: u32,
 }
 
 impl Problem {
-    /// One of a status.
     pub fn new(status: StatusCode, detail: impl Into<String>) -> Self {
         let title = status.canonical_reason().unwrap_or("Error");
         Self {
@@ -47,7 +46,7 @@ impl Problem {
         }
     }
 
-    /// The same, to be tried again after so many seconds.
+    /// Sets the `Retry-After` value, which is sent with 429 and 503.
     pub fn after(self, seconds: u32) -> Self {
         Self { again: seconds, ..self }
     }
@@ -78,7 +77,7 @@ impl From<Error> for Problem {
     }
 }
 
-/// A file that nodes do not take is wrong in itself.
+/// Converts an error, mapping a node's rejection of the input to 422 instead of 409.
 pub fn unfit(error: Error) -> Problem {
     match error {
         Error::Declined(why) => Problem::new(StatusCode::UNPROCESSABLE_ENTITY, why),

@@ -1,4 +1,4 @@
-//! How many requests somebody may send: a bucket of them that fills up again.
+//! A token-bucket rate limiter.
 
 use super::limits::CALLERS;
 use super::problem::Problem;
@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use threat::{Text, lock};
 
-/// Buckets by name. Strangers share one, under no name.
+/// Token buckets keyed by name. Unauthenticated clients share the bucket with the empty name.
 pub struct Rates {
     clock: Arc<dyn Clock>,
     per_second: f64,
@@ -18,15 +18,15 @@ pub struct Rates {
 }
 
 impl Rates {
-    /// Full buckets for all.
+    /// Creates a limiter whose buckets start full.
     pub fn new(clock: Arc<dyn Clock>, per_second: f64, burst: f64) -> Self {
         Self { clock, per_second, burst, left: Mutex::default() }
     }
 
-    /// Takes one request from a bucket.
+    /// Takes one token from the bucket of `key`.
     ///
     /// # Errors
-    /// 429 when it is empty.
+    /// Returns 429 if the bucket is empty.
     pub fn take(&self, who: &str) -> Result<(), Problem> {
         let now = self.clock.now();
         let filled = |(left, at): (f64, Duration)| {

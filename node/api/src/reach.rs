@@ -1,4 +1,4 @@
-//! Who is limited to regions changes nothing of others.
+//! Region-scoped RBAC: a caller limited to some regions cannot make changes that affect others.
 
 use super::Shared;
 use super::problem::Problem;
@@ -10,10 +10,10 @@ use serde_json::Value;
 use threat::Text;
 
 impl Shared {
-    /// Refuses a change that reaches further than whoever makes it.
+    /// Checks that a write stays within the caller's regions.
     ///
     /// # Errors
-    /// 403.
+    /// Returns 403 if it does not.
     pub fn within(
         &self,
         caller: &Caller,
@@ -45,16 +45,16 @@ fn is_within(
             let touched = touched(log, path, body);
             touched.is_some_and(|all| all.iter().all(|region| caller.regions.contains(region)))
         }
-        // Who lets others in could let them in everywhere, and flags hold there.
+        // Granting access could escalate to all regions, and flags apply cluster-wide.
         Permission::Write(Resource::People | Resource::Keys | Resource::Flags) => false,
-        // Firewalls know no regions.
+        // Response actions, such as firewall changes, are not scoped to a region.
         Permission::Write(Resource::Approvals) => false,
-        // No record of what else there is knows a region.
+        // The remaining resources do not belong to a region.
         _ => true,
     }
 }
 
-/// The regions in which a request changes something, if it says so.
+/// Returns the regions that a request affects, or `None` if they cannot be determined.
 fn touched(log: &ControlLog, path: &str, body: &[u8]) -> Option<Vec<Text>> {
     let of_node = |name: &str| {
         let node = log.nodes().present().values().find(|node| node.name == *name)?;
@@ -69,7 +69,7 @@ fn touched(log: &ControlLog, path: &str, body: &[u8]) -> Option<Vec<Text>> {
             let to: Value = serde_json::from_slice(body).ok()?;
             vec![home, of_node(to["node"].as_str()?)?]
         }
-        // A simulated cluster is in none of them.
+        // A simulated cluster belongs to no region.
         ["experiments", ..] => Vec::new(),
         _ => return None,
     })

@@ -1,4 +1,4 @@
-//! Why a finding was reported, one way of explaining at a time.
+//! Endpoint that explains a finding with one explanation method per request.
 
 use super::Shared;
 use super::body::Object;
@@ -16,105 +16,105 @@ use std::sync::Arc;
 use text::time;
 use utoipa::ToSchema;
 
-/// How to explain.
+/// The explanation method.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum ExplanationType {
-    /// Which features set the event apart, for each voter.
+    /// The features that contributed most to each detector's score.
     Feature,
-    /// The steps in which each voter came to its score.
+    /// The decision path that led to each detector's score.
     DecisionTree,
-    /// The benign events that are most like it, and what would have made it benign.
+    /// The most similar benign events, and a counterfactual that would have made the event benign.
     Influence,
 }
 
-/// What is to be explained.
+/// A request to explain a finding.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Asked {
-    /// The id of a finding, or its first six digits or more.
+    /// The finding's ID, or a prefix of at least six digits.
     threat_event_id: String,
-    /// How.
+    /// The explanation method.
     explanation_type: ExplanationType,
 }
 
-/// Why a finding was reported.
+/// The explanation of a finding.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Reasons {
-    /// The whole id of the finding.
+    /// The finding's full ID.
     threat_event_id: String,
-    /// For each of its verdicts that are kept.
+    /// One explanation for each stored verdict.
     verdicts: Vec<Reason>,
-    /// Nodes that do not answer, with the reason: they may keep more.
+    /// Unreachable nodes, each with its error. They may hold more verdicts.
     missing: BTreeMap<String, String>,
 }
 
-/// Why an event was judged to be a threat.
+/// The explanation for one event.
 #[derive(Default, Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct Reason {
-    /// When it happened.
+    /// The event time.
     time: String,
-    /// Its record, cut where it is long.
+    /// The log record, truncated if long.
     record: String,
     /// The rules that matched.
     rules: Vec<String>,
-    /// What the models say; none where rules decided alone.
+    /// The detectors' explanations. Empty if only rules matched.
     voters: Vec<Voter>,
-    /// The benign events that are most like it, the nearest first.
+    /// The most similar benign events, nearest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     nearest: Vec<Benign>,
-    /// Changes that together would have made it benign.
+    /// Changes that together would have made the event benign.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     benign_with: Vec<String>,
 }
 
-/// What a model says.
+/// One detector's explanation.
 #[derive(Serialize, ToSchema)]
 struct Voter {
-    /// Its name.
+    /// The detector's name.
     name: &'static str,
-    /// Features and their parts of its score, the greatest first.
+    /// The features' contributions to the score, largest first.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     features: Vec<Feature>,
-    /// How it came to its score.
+    /// The decision path that led to the score.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     steps: Vec<String>,
 }
 
-/// A feature's part in a score.
+/// A feature's contribution to a score.
 #[derive(Serialize, ToSchema)]
 struct Feature {
-    /// Its name.
+    /// The feature's name.
     name: String,
-    /// Its part.
+    /// The feature's share of the score.
     share: f32,
 }
 
-/// A benign event that models remember.
+/// A benign reference event stored with the models.
 #[derive(Serialize, ToSchema)]
 struct Benign {
-    /// How unlike it is, as the mean difference of all features.
+    /// The distance from the explained event, as the mean difference over all features.
     distance: f32,
-    /// Where it differs most.
+    /// The features that differ most.
     differences: Vec<Difference>,
 }
 
 /// A feature in which two events differ.
 #[derive(Serialize, ToSchema)]
 struct Difference {
-    /// Its name.
+    /// The feature's name.
     name: String,
-    /// In the event that was judged.
+    /// The value in the explained event.
     here: f32,
-    /// In the benign one.
+    /// The value in the benign event.
     there: f32,
 }
 
-/// Explain a verdict of the models
+/// Explain a model prediction
 ///
-/// The same as `/api/v1/findings/{id}/explanation`, one way at a time.
+/// Like `/api/v1/findings/{id}/explanation`, but returns one kind of explanation.
 #[utoipa::path(
     post,
     path = "/api/ml/explain-prediction",

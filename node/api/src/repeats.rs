@@ -1,5 +1,6 @@
-//! Requests with an `Idempotency-Key` that come again get the answer of the first time, and nothing
-//! is done twice. Answers are known to the node that gave them, for a day.
+//! `Idempotency-Key` support: a retried request gets the original response and is not executed
+//! again. Each node caches its own responses in memory; when the cache is full, those older than a
+//! day are evicted first.
 
 use super::limits::{ANSWER_BYTES, ANSWERS, DAY_SECS};
 use super::problem::Problem;
@@ -12,28 +13,29 @@ use std::sync::Mutex;
 use std::time::Duration;
 use threat::{Text, lock};
 
-/// What a key was used for: by whom, and which.
+/// The caller's name and the `Idempotency-Key` value.
 type Named = (Text, String);
 
 /// The hash of a request.
 pub type Fingerprint = [u8; 32];
 
-/// An answer, once it is there.
+/// A request that has been seen, with its response once it has completed.
 struct Known {
     of: Fingerprint,
     at: Duration,
     answer: Option<(Parts, Bytes)>,
 }
 
-/// The answers that are known.
+/// Cached responses by caller and idempotency key.
 #[derive(Default)]
 pub struct Repeats(Mutex<BTreeMap<Named, Known>>);
 
-/// What has to be done with a request.
+/// The result of looking up a request.
 pub enum First {
-    /// It is new: do it, and [keep](Repeats::keep) the answer under this name.
+    /// The request is new. Execute it, then [store](IdempotencyCache::store) the response under
+    /// this key.
     New(Option<Named>),
-    /// It was done: this is the answer.
+    /// The request has already completed with this response.
     Done(Response),
 }
 
@@ -44,11 +46,11 @@ fn copy((parts, body): &(Parts, Bytes)) -> Response {
 }
 
 impl Repeats {
-    /// Looks whether a request was there before.
+    /// Looks up a request, and reserves its key if it is new.
     ///
     /// # Errors
-    /// 422 when its key was used for another, 409 while that is under way, 503 when nothing more
-    /// can be remembered.
+    /// Returns 422 if the key was used for a different request, 409 if the same request is still in
+    /// flight, and 503 if the cache is full of in-flight requests.
     pub fn first(
         &self,
         who: &Text,
@@ -86,7 +88,7 @@ impl Repeats {
         Ok(First::New(Some(named)))
     }
 
-    /// Keeps an answer. What was refused or failed may be tried again.
+    /// Caches a successful response. A failure releases the key so that the request can be retried.
     pub async fn keep(&self, named: Option<Named>, response: Response) -> Response {
         let Some(named) = named else { return response };
         let (parts, body) = response.into_parts();

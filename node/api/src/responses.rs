@@ -1,4 +1,4 @@
-//! Runs of playbooks.
+//! Endpoints for playbook runs.
 
 use super::Shared;
 use super::problem::{Problem, unfit};
@@ -14,13 +14,14 @@ use std::sync::Arc;
 use text::visible;
 use utoipa::{IntoParams, ToSchema};
 
-/// Characters of a request that the audit log has.
+/// The most characters of a request body recorded in the audit log.
 const NOTED: usize = 300;
 
-/// Where the routes begin whose bodies may have secrets.
+/// The path prefix of the routes whose bodies may contain secrets.
 pub const RUNS: &str = "/api/v1/responses";
 
-/// What the audit log has of a request: all but playbooks and the values of variables.
+/// Returns the audit detail for a request body, with the playbook document and variable values
+/// redacted.
 pub fn noted(body: &[u8]) -> String {
     let mut told: Value = serde_json::from_slice(body).unwrap_or_default();
     if let Some(document) = told.get_mut("document") {
@@ -32,43 +33,43 @@ pub fn noted(body: &[u8]) -> String {
     visible(&told.to_string()).chars().take(NOTED).collect()
 }
 
-/// All runs that are known.
+/// All playbook runs.
 #[derive(Serialize, ToSchema)]
 pub struct Runs {
-    /// The latest first.
+    /// The runs, newest first.
     runs: Vec<Brief>,
 }
 
-/// Playbooks for a finding.
+/// The playbooks recommended for a finding.
 #[derive(Serialize, ToSchema)]
 pub struct Proposals {
-    /// The best first, then those that are not for it.
+    /// The best match first; playbooks that do not apply come last.
     proposals: Vec<Proposal>,
 }
 
-/// A run that has begun.
+/// A newly started run.
 #[derive(Serialize, ToSchema)]
 pub struct Begun {
-    /// Its id.
+    /// The run's ID.
     id: String,
 }
 
-/// Whether all responses are stopped.
+/// The state of the emergency stop for all responses.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Stopped {
-    /// Nothing more is done while it is true.
+    /// No further actions are executed while this is true.
     stopped: bool,
 }
 
-/// Which finding is meant.
+/// Identifies a finding.
 #[derive(Deserialize, IntoParams)]
 pub struct Of {
-    /// The finding.
+    /// The finding's ID.
     finding: String,
 }
 
-/// List runs of playbooks
+/// List playbook runs
 #[utoipa::path(
     get,
     path = "/api/v1/responses",
@@ -80,9 +81,9 @@ pub async fn runs(State(api): State<Arc<Shared>>) -> Result<Json<Runs>, Problem>
     Ok(Json(Runs { runs: api.cluster()?.runs().await? }))
 }
 
-/// Say which playbook to run for a finding
+/// Recommend playbooks for a finding
 ///
-/// With how likely each succeeds, how long it takes and what it would do.
+/// Returns each playbook's estimated success rate, expected duration and planned actions.
 #[utoipa::path(
     get,
     path = "/api/v1/responses/proposals",
@@ -98,9 +99,9 @@ pub async fn proposals(
     Ok(Json(Proposals { proposals: api.cluster()?.proposals(&of.finding).await.map_err(missing)? }))
 }
 
-/// Say what a playbook would do
+/// Dry-run a playbook
 ///
-/// Nothing is changed.
+/// Returns the steps that would be executed, without changing anything.
 #[utoipa::path(
     post,
     path = "/api/v1/responses/plan",
@@ -116,9 +117,10 @@ pub async fn plan(
     api.cluster()?.plan_run(begin).await.map(Json).map_err(unfit)
 }
 
-/// Try a playbook on past findings
+/// Replay a playbook against past findings
 ///
-/// Which it would have met, and what it would have done. Nothing is changed.
+/// Returns the findings it would have matched and the actions it would have taken, without changing
+/// anything.
 #[utoipa::path(
     post,
     path = "/api/v1/responses/replay",
@@ -152,7 +154,7 @@ pub async fn begin_run(
     Ok((StatusCode::CREATED, Json(Begun { id })))
 }
 
-/// Stop all responses, or let them go on
+/// Stop or resume all responses
 #[utoipa::path(
     put,
     path = "/api/v1/responses/stopped",
@@ -169,9 +171,9 @@ pub async fn stop_all(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Show a run
+/// Get a run
 ///
-/// Its steps, what it did, and what people are asked.
+/// Returns the run's steps, executed actions and pending approvals.
 #[utoipa::path(
     get,
     path = "/api/v1/responses/{id}",
@@ -187,7 +189,7 @@ pub async fn run(
     api.cluster()?.run_of(&id).await.map(Json).map_err(missing)
 }
 
-/// Answer what a run asks
+/// Respond to a run's pending prompt or approval
 #[utoipa::path(
     post,
     path = "/api/v1/responses/{id}/answers",
@@ -207,9 +209,9 @@ pub async fn answer(
     Ok(StatusCode::NO_CONTENT)
 }
 
-/// Stop a run, and undo what it did
+/// Stop a run and undo its actions
 ///
-/// Also one that has ended.
+/// Also works on a run that has finished.
 #[utoipa::path(
     post,
     path = "/api/v1/responses/{id}/undo",
@@ -227,7 +229,7 @@ pub async fn undo(
     Ok(StatusCode::ACCEPTED)
 }
 
-/// A run that is not known is not found.
+/// Converts an error, mapping a node's rejection to 404 because it means an unknown run or finding.
 fn missing(error: Error) -> Problem {
     match error {
         Error::Declined(why) => Problem::new(StatusCode::NOT_FOUND, why),

@@ -1,4 +1,4 @@
-//! Connections: how many there are, how long they may take, and how they end.
+//! The HTTP server: connection limits, timeouts and graceful shutdown.
 
 use super::limits::{CONNECTIONS, END_TIME, HANDSHAKE_TIME, HEAD_BYTES, HEAD_TIME};
 use actors::losses::{Loss, Losses};
@@ -20,27 +20,27 @@ use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-/// Pause after a connection could not be taken, as when there are no file descriptors.
+/// Delay after a failed accept, for example when file descriptors are exhausted.
 const PAUSE: Duration = Duration::from_millis(50);
 
-/// Whether somebody who may do something has asked on a connection. Requests carry it.
+/// Records whether a connection has carried an authenticated request. Every request holds it as an
+/// extension.
 #[derive(Clone, Debug, Default)]
 pub struct Known(Arc<AtomicBool>);
 
 impl Known {
-    /// Somebody has.
     pub fn is(&self) {
         self.0.store(true, Ordering::Relaxed);
     }
 }
 
-/// Connections, the oldest first. When there are as many as may be, the oldest makes room on which
-/// nobody was known: strangers keep out strangers alone.
+/// Open connections, oldest first. At the limit, the oldest unauthenticated connection is evicted,
+/// so unauthenticated clients can only displace each other.
 #[derive(Default)]
 struct Guests(VecDeque<(Known, AbortHandle)>);
 
 impl Guests {
-    /// Whether there is room for one more now.
+    /// Evicts a connection if necessary. Returns whether a new one can be accepted.
     fn make_room(&mut self, losses: &Losses) -> bool {
         self.0.retain(|(_, task)| !task.is_finished());
         if self.0.len() < CONNECTIONS {
@@ -57,7 +57,7 @@ impl Guests {
     }
 }
 
-/// Answers until `ends` says so; what is under way then has some time.
+/// Serves connections until `shutdown` is set, then gives in-flight requests a grace period.
 pub async fn serve(
     mut door: Box<dyn Listener>,
     tls: Option<TlsAcceptor>,
@@ -71,7 +71,7 @@ pub async fn serve(
             () = over(&mut ends) => break,
             Some(_) = open.join_next() => {}
             accepted = door.accept() => match accepted {
-                // Without room it is closed at once.
+                // A connection that does not fit is dropped immediately.
                 Ok(stream) if guests.make_room(losses) => {
                     let known = Known::default();
                     let talk = talk(stream, tls.clone(), app.clone(), known.clone(), ends.clone());
@@ -84,16 +84,15 @@ pub async fn serve(
     }
     drop(door);
     let all = async { while open.join_next().await.is_some() {} };
-    // What takes longer is cut off.
+    // Connections that outlast the grace period are aborted.
     let _in_time = timeout(END_TIME, all).await.is_ok();
 }
 
-/// Waits until the API ends.
 async fn over(ends: &mut watch::Receiver<bool>) {
     let _dropped = ends.wait_for(|ends| *ends).await.is_err();
 }
 
-/// One connection, to its end.
+/// Serves one connection until it closes.
 async fn talk(
     stream: BoxStream,
     tls: Option<TlsAcceptor>,
@@ -104,7 +103,7 @@ async fn talk(
     match tls {
         None => exchange(TokioIo::new(stream), app, known, ends).await,
         Some(tls) => {
-            // Who does not shake hands in time, or cannot, is a stranger.
+            // Drop clients whose TLS handshake fails or times out.
             if let Ok(Ok(stream)) = timeout(HANDSHAKE_TIME, tls.accept(stream)).await {
                 exchange(TokioIo::new(stream), app, known, ends).await;
             }
@@ -127,7 +126,7 @@ async fn exchange(
     let mut http = http1::Builder::new();
     http.timer(TokioTimer::new()).header_read_timeout(HEAD_TIME).max_buf_size(HEAD_BYTES);
     let mut connection = std::pin::pin!(http.serve_connection(stream, answer).with_upgrades());
-    // How a connection ends is the business of who opened it.
+    // Connection errors are the client's concern and are not logged.
     tokio::select! {
         _ended = connection.as_mut() => {}
         () = over(&mut ends) => {

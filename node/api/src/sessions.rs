@@ -1,4 +1,4 @@
-//! Signing in and out.
+//! Endpoints for sessions and passwords.
 
 use super::body::Object;
 use super::guard::shown;
@@ -19,51 +19,51 @@ use std::sync::Arc;
 use threat::{Text, Timestamp};
 use utoipa::ToSchema;
 
-/// What shows who somebody is.
+/// Sign-in credentials.
 #[derive(Deserialize, ToSchema)]
 #[serde(untagged)]
 pub enum SignIn {
-    /// A link, which counts once.
+    /// A single-use sign-in link.
     Link {
-        /// What follows `#` in it.
+        /// The part of the link after `#`.
         #[schema(example = "wfl_…")]
         link: String,
     },
-    /// A person's name and password.
+    /// A user name and password.
     Password {
-        /// Their name.
+        /// The user's name.
         #[schema(example = "ann")]
         name: String,
-        /// Their password.
+        /// The user's password.
         password: String,
     },
-    /// What the issuer sent a browser back with, after `GET /api/v1/openid`.
+    /// The parameters of the issuer's redirect after `GET /api/v1/openid`.
     Code {
-        /// Counts once.
+        /// The single-use authorization code.
         code: String,
-        /// Which try it belongs to.
+        /// The state that identifies the login attempt.
         state: String,
     },
 }
 
-/// Who is signed in.
+/// The authenticated caller.
 #[derive(Serialize, ToSchema)]
 pub struct Me {
-    /// The name of the person or the program.
+    /// The name of the user or API key.
     name: String,
     /// The role.
     #[schema(value_type = String, example = "analyst")]
     role: Role,
-    /// What the role may do.
+    /// The permissions granted by the role.
     permissions: Vec<String>,
-    /// The regions in which it may change something; none for all.
+    /// The regions in which the caller may make changes. Empty means all.
     regions: Vec<String>,
 }
 
-/// A password.
+/// A request to set the caller's password.
 #[derive(Deserialize, ToSchema)]
 pub struct Password {
-    /// 12 to 128 characters.
+    /// The new password, 12 to 128 characters long.
     #[schema(min_length = 12, max_length = 128)]
     password: String,
     /// The current password. Not needed if there is none, or within 15 minutes of signing in by a
@@ -71,14 +71,14 @@ pub struct Password {
     current_password: Option<String>,
 }
 
-/// How long a session that began with a link may replace a forgotten password. After that, a
-/// stolen or unattended session cannot take over the account.
+/// The time during which a session started from a link may reset a forgotten password. After that,
+/// a stolen or unattended session cannot take over the account.
 const RESET_SECS: f64 = 15.0 * 60.0;
 
-/// The issuer of a session that began with a password. One from a link names the link's issuer.
+/// The creator recorded for password sessions. A session from a link records the link's creator.
 const BY_PASSWORD: &str = "(password)";
 
-/// Returns the hash of the password that the holder of a session must show to set a new one.
+/// Returns the hash of the password that the session's holder must provide to set a new one.
 fn required_password(log: &ControlLog, session: &PassId, now: Timestamp) -> Option<Text> {
     let session = log.access().passes().get(session)?;
     let is_reset = *session.by != *BY_PASSWORD && now.since(session.since) < RESET_SECS;
@@ -99,7 +99,7 @@ fn me(caller: &Caller) -> Me {
 
 /// Sign in
 ///
-/// The answer sets the cookie of a session, which holds for a week, or for half a day after a code.
+/// Sets a session cookie that is valid for a week, or for 12 hours after an OpenID Connect sign-in.
 #[utoipa::path(
     post,
     path = "/api/v1/sessions",
@@ -127,7 +127,7 @@ pub async fn sign_in(
             ("OpenID Connect", OPENID_SECS, session)
         }
         SignIn::Password { name, password } => {
-            // Guesses of one person's password, from wherever they come.
+            // Limit attempts per user, regardless of their source address.
             api.guesses.take(&name)?;
             let hash = api.agreement.read(|log| {
                 let person = log.access().people().get(&*name)?;
@@ -143,15 +143,15 @@ pub async fn sign_in(
     };
     let Made { secret, id, command, .. } = made;
     api.agreement.propose(command).await?;
-    // Another node may lead, and this one hear of it a moment later.
+    // A follower applies the committed session slightly later than the leader.
     let caller = api.soon(|log| log.caller(&id, api.clock.wall())).await?;
-    // Nobody has the secret yet: nobody comes in without a note.
+    // Audit before releasing the secret, so that no sign-in goes unrecorded.
     api.note(&caller, "POST /api/v1/sessions", format!("signed in by {by}")).await?;
     cookies.push((SET_COOKIE, cookie(&api, &api.cookie, &secret, seconds)));
     Ok((StatusCode::CREATED, AppendHeaders(cookies), Json(me(&caller))))
 }
 
-/// A cookie that pages cannot read and that other sites cannot have sent.
+/// Builds a `Set-Cookie` value that scripts cannot read and cross-site requests do not carry.
 pub fn cookie(api: &Shared, name: &str, secret: &str, seconds: f64) -> String {
     let secure = if api.secure { "; Secure" } else { "" };
     format!("{name}={secret}; Path=/; Max-Age={seconds}; HttpOnly; SameSite=Strict{secure}")
@@ -159,7 +159,7 @@ pub fn cookie(api: &Shared, name: &str, secret: &str, seconds: f64) -> String {
 
 /// Sign out
 ///
-/// Ends the session of the browser that asks.
+/// Ends the calling browser's session.
 #[utoipa::path(
     delete,
     path = "/api/v1/sessions/current",
@@ -181,7 +181,7 @@ pub async fn sign_out(
     Ok((StatusCode::NO_CONTENT, AppendHeaders([(SET_COOKIE, cookie(&api, &api.cookie, "", 0.0))])))
 }
 
-/// Who is signed in
+/// Get the current user
 #[utoipa::path(
     get,
     path = "/api/v1/me",
@@ -193,10 +193,10 @@ pub async fn who(Extension(caller): Extension<Caller>) -> Json<Me> {
     Json(me(&caller))
 }
 
-/// Set one's own password
+/// Set your password
 ///
-/// It signs in on other machines, and when the session has ended. All other sessions end.
-/// Replacing a password needs the current one.
+/// The password lets you sign in from other machines or after your session expires. All your other
+/// sessions are revoked. Replacing a password requires the current one.
 #[utoipa::path(
     put,
     path = "/api/v1/me/password",

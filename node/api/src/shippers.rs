@@ -1,5 +1,5 @@
-//! The ingest routes that log shippers already speak: Splunk's HTTP Event Collector and
-//! Elasticsearch's bulk API. The decoder opens the envelopes around their records.
+//! Ingest routes compatible with existing log shippers: Splunk's HTTP Event Collector (HEC) and
+//! Elasticsearch's bulk API. The decoder unwraps the envelopes around their records.
 
 mod bulk;
 mod hec;
@@ -21,8 +21,8 @@ use serde::Serialize;
 use std::sync::Arc;
 use utoipa::ToSchema;
 
-/// Has what shippers send in `Authorization` read as a key: `Splunk KEY`, `ApiKey KEY`, or `Basic`
-/// with any name and the key as the password.
+/// Rewrites the `Authorization` schemes that shippers use to `Bearer KEY`. Accepts `Splunk KEY`,
+/// `ApiKey KEY`, and `Basic` with any user name and the key as the password.
 pub fn read_key(headers: &mut HeaderMap) {
     let key = |shown: &str| -> Option<String> {
         let (scheme, rest) = shown.split_once(' ')?;
@@ -42,20 +42,21 @@ pub fn read_key(headers: &mut HeaderMap) {
     }
 }
 
-/// What Splunk answers.
+/// A Splunk HEC response.
 #[derive(Serialize, ToSchema)]
 pub struct Collected {
-    /// What became of the events.
+    /// The status message.
     #[schema(example = "Success")]
     text: &'static str,
-    /// The same as a number: 0 for success.
+    /// The HEC status code; 0 means success.
     code: u8,
 }
 
-/// Take events as Splunk's collector does
+/// Ingest events (Splunk HEC)
 ///
-/// The body has JSON objects with `event`, and `time`, `host` and `sourcetype` around it. The
-/// answer comes when the events are judged, so there is nothing to be acknowledged later.
+/// The body holds JSON objects with an `event` member and the metadata `time`, `host` and
+/// `sourcetype`. The response is sent once the events have been analyzed, so indexer acknowledgment
+/// is not needed.
 #[utoipa::path(
     post,
     path = "/services/collector/event",
@@ -92,7 +93,7 @@ async fn collect_records(
     })
 }
 
-/// The same at the collector's short address
+/// Ingest events (Splunk HEC, short path)
 #[utoipa::path(
     post,
     path = "/services/collector",
@@ -108,7 +109,7 @@ pub async fn collect_too(upload: Upload) -> Result<Response, Problem> {
     collect(upload).await
 }
 
-/// Take lines as Splunk's collector does
+/// Ingest raw lines (Splunk HEC)
 #[utoipa::path(
     post,
     path = "/services/collector/raw",
@@ -124,7 +125,7 @@ pub async fn collect_lines(upload: Upload) -> Result<Response, Problem> {
     collect_records(&upload, None).await
 }
 
-/// Whether events are collected
+/// Check health (Splunk HEC)
 #[utoipa::path(
     get,
     path = "/services/collector/health",
@@ -136,22 +137,22 @@ pub async fn collects() -> Json<Collected> {
     Json(Collected { text: "HEC is healthy", code: 17 })
 }
 
-/// What Elasticsearch answers.
+/// An Elasticsearch bulk response.
 #[derive(Serialize, ToSchema)]
 pub struct Indexed {
-    /// Milliseconds that it took.
+    /// The processing time in milliseconds.
     took: u64,
-    /// Whether some were not taken.
+    /// Whether any document was rejected.
     errors: bool,
-    /// What became of each.
+    /// The result for each document.
     #[schema(value_type = Vec<Object>)]
     items: Vec<bulk::Item>,
 }
 
-/// Take documents as Elasticsearch does
+/// Ingest documents (Elasticsearch bulk API)
 ///
-/// The body has lines in pairs: `{"index":{}}` or `{"create":{}}`, and the document. Nothing is
-/// indexed: documents are judged.
+/// The body holds pairs of lines: `{"index":{}}` or `{"create":{}}`, followed by the document.
+/// Documents are analyzed, not indexed.
 #[utoipa::path(
     post,
     path = "/_bulk",
@@ -184,7 +185,7 @@ pub async fn take_documents(
     Ok(Json(Indexed { took, errors: items.iter().any(|item| item.error.is_some()), items }))
 }
 
-/// The same for an index that the path names
+/// Ingest documents (Elasticsearch bulk API, with an index)
 #[utoipa::path(
     post,
     path = "/{index}/_bulk",
@@ -202,7 +203,7 @@ pub async fn take_documents_of(
     take_documents(api, upload).await
 }
 
-/// Whether documents are taken
+/// Check health (Elasticsearch)
 #[utoipa::path(
     get,
     path = "/_cat/health",

@@ -1,5 +1,5 @@
-//! Signatures of tokens by ring, which has those of TLS as well. Nothing is signed here, and of
-//! what `jsonwebtoken` knows, only the three kinds that are taken are there at all.
+//! A `jsonwebtoken` crypto provider backed by ring, which TLS already uses. It only verifies
+//! signatures, and implements only the three accepted algorithms.
 
 use jsonwebtoken::crypto::{CryptoProvider, JwtVerifier, KeyUtils};
 use jsonwebtoken::errors::{ErrorKind, Result};
@@ -10,7 +10,7 @@ use ring::signature::{
     UnparsedPublicKey, VerificationAlgorithm,
 };
 
-/// The kinds of signatures that are taken: none that is made with a shared secret, or not at all.
+/// The accepted JWT algorithms. Shared-secret algorithms and `none` are deliberately excluded.
 pub const TAKEN: [Algorithm; 3] = [Algorithm::EdDSA, Algorithm::ES256, Algorithm::RS256];
 
 static PROVIDER: CryptoProvider = CryptoProvider {
@@ -19,9 +19,9 @@ static PROVIDER: CryptoProvider = CryptoProvider {
     key_utils: KeyUtils::new_unimplemented(),
 };
 
-/// Has tokens checked by ring, in this process.
+/// Installs the provider for this process.
 pub fn install() {
-    // It is there already when another API was made before.
+    // Fails harmlessly if another API instance has already installed it.
     let _is_there = PROVIDER.install_default().is_err();
 }
 
@@ -74,7 +74,7 @@ mod tests {
     use super::*;
     use jsonwebtoken::crypto::verify;
 
-    /// A key of 2,048 bits, and what OpenSSL signed with it.
+    /// A 2,048-bit RSA modulus, followed by a signature that OpenSSL made with that key.
     const MODULUS: &str = "\
      jwu1vKElCE5AGJ189LRVoS7cUAEu0GZimcpFAs_INUbd1Xz3ImfWoLur_F_XjtCfK-36bkObNEHpNFX5LHa-KJ2C\
      2fy3jffa0e6N_IH5OZ8csomF02kS5qog78tC_1YFBUGe6b1qVOBlusgdoXDp8NJORx1fBF5HRnt6dtD6HNV6yBrc\

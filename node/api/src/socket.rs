@@ -1,5 +1,5 @@
-//! What changes, by WebSocket: several channels at once, each with what it is to tell, how urgent
-//! it is, and how much the client takes.
+//! The change stream over WebSocket. One socket multiplexes several channels, each with its own
+//! filter, priority and credit-based flow control.
 
 use super::Shared;
 use super::events::{Cursor, Entry, Topics};
@@ -18,35 +18,36 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::{sleep, timeout};
 
-/// Channels of a socket.
+/// The most channels on one socket.
 const CHANNELS: usize = 32;
 
-/// Bytes of what a client says at once.
+/// The size limit for a client message.
 const SAID_BYTES: usize = 4 << 10;
 
-/// Who takes nothing for so long is gone.
+/// A client that accepts no data for this long is disconnected.
 const PATIENCE: Duration = Duration::from_secs(30);
 
-/// What a client may say.
+/// A control message from the client.
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "do")]
 enum Said {
-    /// Open a channel, or open it anew with something else.
+    /// Opens a channel, replacing any channel of the same name.
     Subscribe {
         channel: String,
-        /// As the query of `/api/v1/events` has it.
+        /// The same filter as the query of `/api/v1/events`.
         #[serde(default)]
         wants: Topics,
-        /// Those with more come first.
+        /// Channels with a higher priority are served first.
         #[serde(default)]
         priority: u8,
-        /// Events that may come before the client asks for more; without it, all.
+        /// The number of events that may be sent before the client grants more. Unlimited by
+        /// default.
         credit: Option<u32>,
     },
     Unsubscribe {
         channel: String,
     },
-    /// Let more events of a channel come.
+    /// Grants a channel more credit.
     Credit {
         channel: String,
         more: u32,
@@ -59,14 +60,15 @@ struct Channel {
     credit: Option<u32>,
 }
 
-/// Follow several things at once
+/// Stream changes over WebSocket
 ///
-/// By WebSocket. The client says in JSON what it wants: `{"do":"subscribe","channel":"urgent",
-/// "wants":{"severity":"high"},"priority":9,"credit":100}`, `{"do":"credit","channel":"urgent",
-/// "more":100}`, `{"do":"unsubscribe","channel":"urgent"}`. Events are those of `/api/v1/events`,
-/// each as `{"channel":…,"event":…,"id":…,"data":…}`. Channels with more priority come first; one
-/// without credit waits, and hears `lagged` if it missed something. `wants` may have `after`, the
-/// id of the last event that was seen.
+/// The client sends JSON commands:
+/// `{"do":"subscribe","channel":"urgent","wants":{"severity":"high"},"priority":9,"credit":100}`,
+/// `{"do":"credit","channel":"urgent","more":100}` and `{"do":"unsubscribe","channel":"urgent"}`.
+/// The server sends the events of `/api/v1/events`, each as
+/// `{"channel":…,"event":…,"id":…,"data":…}`. Channels with a higher priority are served first. A
+/// channel without credit is paused, and receives `lagged` if it misses events. To resume, set
+/// `after` in `wants` to the ID of the last event received.
 #[utoipa::path(
     get,
     path = "/api/v1/socket",
@@ -79,7 +81,7 @@ pub async fn socket(
     headers: HeaderMap,
     upgrade: WebSocketUpgrade,
 ) -> Result<Response, Problem> {
-    // Browsers let any page open one, with the cookies of this one.
+    // Browsers let any page open a WebSocket with this origin's cookies.
     same_site(&headers)?;
     let room = api.room()?;
     let upgrade = upgrade.max_message_size(SAID_BYTES).max_frame_size(SAID_BYTES);
@@ -119,7 +121,7 @@ async fn talk(api: &Shared, who: &HeaderMap, socket: &mut WebSocket) {
     }
 }
 
-/// The next event of the most urgent channel that has one and may tell it.
+/// Returns the next message of the highest-priority channel that has both a message and credit.
 fn next(api: &Shared, channels: &mut BTreeMap<String, Channel>) -> Option<(String, Entry)> {
     let mut open: Vec<_> = channels.iter_mut().filter(|(_, c)| c.credit != Some(0)).collect();
     open.sort_by_key(|(_, channel)| std::cmp::Reverse(channel.priority));
@@ -132,7 +134,7 @@ fn next(api: &Shared, channels: &mut BTreeMap<String, Channel>) -> Option<(Strin
 
 fn told(channel: &str, entry: &Entry) -> String {
     let Entry { id, name, data } = entry;
-    // What was found is JSON already.
+    // `data` is already JSON.
     format!(r#"{{"channel":{},"event":"{name}","id":"{id}","data":{data}}}"#, json!(channel))
 }
 

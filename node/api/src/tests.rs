@@ -1,4 +1,4 @@
-//! The API as a program speaks to it: over a socket.
+//! API tests that use a real socket, as a client would.
 
 mod issuer;
 mod openid;
@@ -17,14 +17,13 @@ use tokio_tungstenite::tungstenite::Message;
 use tokio_tungstenite::tungstenite::client::IntoClientRequest as _;
 use tokio_tungstenite::{WebSocketStream, client_async};
 
-/// A server that agrees with itself.
+/// A standalone API server with an in-memory control log.
 struct Server {
     api: Arc<Api>,
     address: SocketAddr,
     _folder: tempfile::TempDir,
 }
 
-/// What a server said.
 #[derive(Debug)]
 struct Said {
     status: u16,
@@ -55,7 +54,7 @@ impl Server {
         Self { api, address: address.unwrap(), _folder: folder }
     }
 
-    /// A key of a program with a role.
+    /// Creates an API key with `role` and returns its `Authorization` header line.
     async fn key(&self, role: Role) -> String {
         let made = pass(Kind::Key, role.name(), role, "test", 60.0);
         self.api.shared.agreement.propose(made.command).await.unwrap();
@@ -73,7 +72,7 @@ impl Server {
         self.send(request).await
     }
 
-    /// What a stream tells until it has told this.
+    /// Reads the event stream until it contains `until`.
     async fn stream(&self, after: &str, key: &str, until: &str) -> String {
         let (address, until) = (self.address, until.to_owned());
         let request =
@@ -125,11 +124,11 @@ async fn each_route_refuses_who_may_not_use_it() {
         assert_eq!(server.ask(&what, &[], &json!({})).await.status, 401, "{what}");
         let wrong = ["Authorization: Bearer wfk_0"];
         assert_eq!(server.ask(&what, &wrong, &json!({})).await.status, 401, "{what}");
-        // What is asked by GET changes nothing; who may only look asks at length by POST.
+        // GET routes are always reads. Reads with a long query use POST.
         let reads = permission == Permission::Read;
         assert!(reads || method != "GET", "{what}");
         assert!(!reads || ["GET", "POST"].contains(&method), "{what}");
-        // Who may read is told without end.
+        // Skip the event stream, which never ends for an authorized reader.
         for (role, key) in keys.iter().filter(|_| path != "/api/v1/events") {
             let said = server.ask(&what, &[key], &json!({})).await;
             assert_eq!(said.status == 403, !role.may(permission), "{what} as {role}: {said:?}");
@@ -173,7 +172,7 @@ async fn a_person_signs_in_by_a_link_once_and_then_by_a_password() {
     let out = server.ask("DELETE /api/v1/sessions/current", &[&cookie], &Value::Null).await;
     assert_eq!(out.status, 204);
     assert_eq!(server.ask("GET /api/v1/me", &[&cookie], &Value::Null).await.status, 401);
-    // What was changed is noted, and no password is.
+    // The change is audited, but the password is not.
     let noted = server.api.shared.agreement.read(|log| format!("{:?}", log.audit())).unwrap();
     assert!(noted.contains("PUT /api/v1/me/password") && !noted.contains("long pass"), "{noted}");
 }
@@ -217,14 +216,14 @@ async fn a_stream_goes_on_where_it_was_and_tells_what_it_missed() {
     let server = Server::start().await;
     let (key, hub) = (server.key(Role::Viewer).await, &server.api.shared.hub);
     let tell = |n: usize| hub.tell("audit", &json!({ "n": n }));
-    // The hub looks at its clock now and then.
+    // Wait for the hub to sample the clock.
     let begun = server.api.shared.clock.wall().millis();
     sleep(2 * LOOK_EVERY).await;
     (1..=3).for_each(tell);
     let known = hub.position(1, None);
     let told = server.stream(&known.to_string(), &key, r#"{"n":3}"#).await;
     assert!(told.contains(r#"{"n":2}"#) && !told.contains(r#"{"n":1}"#), "{told}");
-    // Who comes from another node gets all that may have happened since it knew everything.
+    // A client from another node receives everything since its watermark.
     let elsewhere = hub::Position { run: "0".into(), number: 9, whole: begun };
     let told = server.stream(&elsewhere.to_string(), &key, r#"{"n":3}"#).await;
     assert!(told.contains(r#"{"n":1}"#) && !told.contains("resync"), "{told}");
@@ -237,7 +236,7 @@ async fn a_stream_goes_on_where_it_was_and_tells_what_it_missed() {
     let known = hub::Position { number: 2, ..known };
     let told = server.stream(&known.to_string(), &key, r#"{"n":11}"#).await;
     assert!(told.contains("event: lagged") && told.contains(r#""missed":8"#), "{told}");
-    // Too much has gone.
+    // The events since the watermark have been evicted.
     let told = server.stream(&elsewhere.to_string(), &key, "snapshot").await;
     assert!(told.contains("event: resync"), "{told}");
 }
@@ -254,7 +253,7 @@ async fn a_socket_has_channels_with_priority_and_credit() {
         request.unwrap()
     };
     let connect = || async { tokio::net::TcpStream::connect(server.address).await.unwrap() };
-    // Any page may open one in a browser, which shows who is signed in here.
+    // In a browser, any page can open a WebSocket with the user's cookies.
     let foreign = request(&[("origin", "http://other.example".into())]);
     assert!(client_async(foreign, connect().await).await.is_err());
 
@@ -341,7 +340,7 @@ async fn counts_are_told_by_day_with_where_they_go() {
     assert_eq!((&trend["perStep"], &trend["total"]), (&json!(24.0), &json!(24 * 465)));
     let last = json!({ "time": "2026-04-30T00:00:00Z", "count": 720 });
     assert_eq!((trend["points"].as_array().unwrap().len(), &trend["points"][29]), (30, &last));
-    // What is asked at length is no change.
+    // A read sent as POST is not audited.
     assert_eq!(server.api.shared.agreement.read(|log| log.audit().count()).unwrap(), 0);
 
     let range = json!({ "start": "1970-01-01T00:00:00Z", "end": "2026-05-01T00:00:00Z" });
@@ -360,7 +359,7 @@ fn the_description_of_the_api_names_only_what_it_has() {
     for name in named.flatten() {
         assert!(all["components"]["schemas"].get(name).is_some(), "there is no {name}");
     }
-    // Programs that are made from it name what they call by these.
+    // Generated clients derive their method names from operation IDs.
     let mut names: Vec<&str> = text
         .split("\"operationId\":\"")
         .skip(1)

@@ -1,4 +1,4 @@
-//! Routes under the paths of earlier products: one change of many findings, and files of findings.
+//! Compatibility routes under `/api/threat`: bulk triage and export of findings.
 
 use super::Shared;
 use super::body::{Object, ids};
@@ -19,7 +19,7 @@ use text::time;
 use threat::ThreatId;
 use utoipa::{IntoParams, ToSchema};
 
-/// What is done with many findings.
+/// A bulk operation on findings.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 enum Operation {
@@ -28,13 +28,13 @@ enum Operation {
     Classify,
 }
 
-/// One operation on many findings.
+/// A request to apply one operation to many findings.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Bulk {
-    /// Which: it names the one field of `parameters` that is given.
+    /// The operation, which determines the one field required in `parameters`.
     operation: Operation,
-    /// Their whole ids, up to 10,000.
+    /// Up to 10,000 full finding IDs.
     #[schema(value_type = Vec<String>, min_items = 1, max_items = 10_000)]
     #[serde(deserialize_with = "ids")]
     threat_ids: Vec<ThreatId>,
@@ -43,9 +43,9 @@ pub struct Bulk {
     parameters: Object<Change>,
 }
 
-/// Triage many findings, by operation
+/// Apply a bulk operation to findings
 ///
-/// The same as `POST /api/v1/findings/changes`.
+/// Equivalent to `POST /api/v1/findings/changes`.
 #[utoipa::path(
     post,
     path = "/api/threat/bulk-operations",
@@ -70,7 +70,7 @@ pub async fn bulk(
     triage_many(api, Json(Object(Many { ids, change }))).await
 }
 
-/// The form of a file.
+/// An export file format.
 #[derive(Clone, Copy, Debug, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 enum Form {
@@ -78,7 +78,7 @@ enum Form {
     Json,
 }
 
-/// What a file is to hold.
+/// The format and filters of an export.
 #[derive(Deserialize, IntoParams)]
 #[into_params(parameter_in = Query)]
 #[serde(deny_unknown_fields)]
@@ -86,17 +86,17 @@ pub struct Export {
     /// `csv` or `json`.
     #[param(inline)]
     format: Form,
-    /// At least so severe.
+    /// The minimum severity.
     severity: Option<String>,
-    /// Only those that are not closed.
+    /// Exclude closed findings.
     #[serde(default)]
     open: bool,
 }
 
-/// Save findings to a file
+/// Export findings
 ///
-/// The most severe 100,000. Cells of CSV that a spreadsheet would take for a formula begin with
-/// `'`.
+/// Exports up to 100,000 findings, most severe first. CSV cells that a spreadsheet would evaluate
+/// as a formula are prefixed with `'`.
 #[utoipa::path(
     get,
     path = "/api/threat/export",
@@ -130,7 +130,7 @@ pub async fn export(
     };
     let disposition = format!("attachment; filename=\"findings.{name}\"");
     let headers = [(CONTENT_TYPE, kind.to_owned()), (CONTENT_DISPOSITION, disposition)];
-    // These take the place of what the body says of itself.
+    // These headers override the body's default content type.
     Ok((headers, file))
 }
 
@@ -169,7 +169,7 @@ fn table(all: &[Record]) -> Result<Vec<u8>, csv::Error> {
     table.into_inner().map_err(|error| error.into_error().into())
 }
 
-/// A cell that no spreadsheet takes for a formula: logs say what attackers want.
+/// Escapes a cell against CSV formula injection, since attackers control log content.
 fn harmless(cell: String) -> String {
     if cell.starts_with(['=', '+', '-', '@', '\t', '\r']) { format!("'{cell}") } else { cell }
 }

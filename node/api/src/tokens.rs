@@ -1,5 +1,5 @@
-//! Signed tokens of the issuer, which programs and people show in the place of a key: access tokens
-//! by [RFC 9068](https://www.rfc-editor.org/rfc/rfc9068), checked as RFC 8725 asks for.
+//! JWT access tokens ([RFC 9068](https://www.rfc-editor.org/rfc/rfc9068)), which clients may
+//! present instead of an API key. They are validated as RFC 8725 recommends.
 
 use super::issuer::Issuer;
 use super::problem::Problem;
@@ -14,36 +14,36 @@ use regions::control_log::access::Caller;
 use serde_json::Value;
 use threat::Text;
 
-/// Claims without which a token says too little, beside the time at which it was made.
+/// The required claims, in addition to `iat`.
 const NEEDED: [&str; 4] = ["iss", "sub", "aud", "exp"];
 
-/// Seconds by which clocks may differ.
+/// The tolerated clock skew.
 const SKEW: u64 = 60;
 
-/// Claims that say who somebody is in words, the best first. They are no proof.
+/// The claims used for a display name, in order of preference. They do not establish identity.
 const NAMES: [&str; 3] = ["preferred_username", "email", "sub"];
 
-/// Bytes of such words, which leave room for the mark in a name.
+/// The size limit for the display name, which leaves room for the suffix.
 const NAME_BYTES: usize = 40;
 
-/// Digits of a mark: nobody finds another person with the same.
+/// The length of the identity suffix: enough hex digits to make a collision infeasible.
 const MARK_DIGITS: usize = 16;
 
-/// Whether what was shown is a token: keys and sessions have no dots.
+/// Returns whether a secret is a JWT. API keys and session secrets contain no dots.
 pub fn is_token(shown: &str) -> bool {
     shown.contains('.')
 }
 
-/// Whether a name is one that the issuer's people have here.
+/// Returns whether `name` has the suffix that marks an OIDC user.
 pub fn is_marked(name: &str) -> bool {
     let mark = name.rsplit_once('~').map(|(_, mark)| mark);
     mark.is_some_and(|m| m.len() == MARK_DIGITS && m.chars().all(|c| c.is_ascii_hexdigit()))
 }
 
-/// What a token says of itself, if it is one that could be taken.
+/// Decodes a token's header without verifying the token.
 ///
 /// # Errors
-/// 401.
+/// Returns 401 if the token is malformed or its algorithm is not accepted.
 pub fn header(token: &str) -> Result<Header, Problem> {
     let header = decode_header(token).ok().filter(|header| TAKEN.contains(&header.alg));
     header.ok_or_else(|| refused("this is no token that is signed by EdDSA, ES256 or RS256"))
@@ -54,14 +54,14 @@ fn refused(detail: impl Into<String>) -> Problem {
 }
 
 impl Issuer {
-    /// Who shows a token.
+    /// Authenticates an access token.
     ///
     /// # Errors
-    /// 401 when it does not count, 403 when whoever has it may do nothing here, 503 as long as the
-    /// issuer was not heard.
+    /// Returns 401 if the token is invalid, 403 if its subject has no access, and 503 until the
+    /// issuer's metadata has been fetched.
     pub fn caller(&self, token: &str, access: &Access) -> Result<Caller, Problem> {
         let header = header(token)?;
-        // Tokens for people's browsers, for signing out and so on are signed by the same keys.
+        // The same keys also sign other token types, such as ID and logout tokens.
         let kind = header.typ.as_deref().unwrap_or("jwt").to_lowercase();
         if !["jwt", "at+jwt"].contains(&kind.trim_start_matches("application/")) {
             return Err(refused("this is no access token"));
@@ -80,10 +80,10 @@ impl Issuer {
         self.known(&claims, access)
     }
 
-    /// What the issuer says in a token for `audience`.
+    /// Verifies a token for `audience` and returns its claims.
     ///
     /// # Errors
-    /// 401 when it does not count, 503 as long as the issuer was not heard.
+    /// Returns 401 if the token is invalid, and 503 until the issuer's metadata has been fetched.
     pub fn claims(&self, token: &str, header: &Header, audience: &str) -> Result<Value, Problem> {
         self.about()?;
         let key = self.key(header).ok_or_else(|| refused("the issuer has no such key"))?;
@@ -115,10 +115,10 @@ impl Issuer {
         Ok(claims)
     }
 
-    /// Whom claims are about, and what they may do.
+    /// Maps verified claims to a caller with a role and regions.
     ///
     /// # Errors
-    /// 403 when they may do nothing, or are locked out.
+    /// Returns 403 if the user is disabled or in no configured group.
     pub fn known(&self, claims: &Value, access: &Access) -> Result<Caller, Problem> {
         let refused = |detail: String| Problem::new(StatusCode::FORBIDDEN, detail);
         let name = self.name(claims, access);
@@ -133,8 +133,9 @@ impl Issuer {
         Ok(Caller { name, role: group.role, kind: None, regions })
     }
 
-    /// How somebody is called here: in words, with a mark of who they are to the issuer. So they
-    /// are nobody else who is known here, and stay who they are under another name.
+    /// Returns the local user name: a display name plus a hash of the issuer and subject. The
+    /// suffix keeps OIDC users distinct from local accounts, and stable when they are renamed at
+    /// the issuer.
     fn name(&self, claims: &Value, access: &Access) -> Text {
         let subject = claims["sub"].as_str().unwrap_or_default();
         let hash = blake3::hash(format!("{}\0{subject}", self.settings.issuer).as_bytes()).to_hex();
@@ -148,13 +149,13 @@ impl Issuer {
         format!("{}{mark}", &words[..words.floor_char_boundary(NAME_BYTES)]).into()
     }
 
-    /// The first group of the settings that somebody is in.
+    /// Returns the first configured group that the claims include.
     fn group(&self, claims: &Value) -> Option<&Group> {
         let claim = &self.settings.claim;
         let found = claims.get(claim).or_else(|| claims.pointer(claim))?;
         let is_in = |group: &&Group| match found {
             Value::Array(all) => all.iter().any(|one| *one == *group.name),
-            // Scopes are words in one text; the name of a group may have spaces.
+            // `scope` is a space-separated list, whereas a group name may contain spaces.
             Value::String(all) if claim == "scope" => all.split(' ').any(|one| one == group.name),
             one => *one == *group.name,
         };

@@ -1,4 +1,4 @@
-//! What was counted, where it goes, and what comes next.
+//! Endpoints for trend analysis and predictions of hourly counts.
 
 use super::Shared;
 use super::body::Object;
@@ -16,13 +16,13 @@ use text::time;
 use threat::{EventClass, ThreatClass, Timestamp};
 use utoipa::ToSchema;
 
-/// A trend counts as one when chance alone would show it less often than this.
+/// A trend is reported only if its p-value is below this.
 const SURE: f64 = 0.05;
 
-/// The hour of the first Monday after the hours of the Unix epoch begin.
+/// The start of the first Monday after the Unix epoch, in hours.
 const MONDAY: i64 = 4 * 24;
 
-/// How time is cut.
+/// The width of a time bucket.
 #[derive(Clone, Copy, Debug, Default, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 enum Granularity {
@@ -33,7 +33,7 @@ enum Granularity {
 }
 
 impl Granularity {
-    /// Hours of a step, and steps after which a shape may repeat.
+    /// Returns the hours per bucket and the buckets per seasonal cycle.
     const fn steps(self) -> (i64, usize) {
         match self {
             Self::Hourly => (1, 24),
@@ -42,81 +42,81 @@ impl Granularity {
         }
     }
 
-    /// The hour in which the step of an hour began: weeks do on Mondays.
+    /// Returns the first hour of the bucket that contains `hour`. Weeks start on Monday.
     const fn start(self, hour: i64) -> i64 {
         let from = if matches!(self, Self::Weekly) { MONDAY } else { 0 };
         hour - (hour - from).rem_euclid(self.steps().0)
     }
 }
 
-/// From when to when.
+/// A time range.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct TimeRange {
-    /// RFC 3339, as `2026-12-01T00:00:00Z`.
+    /// The inclusive start in RFC 3339 format, such as `2026-12-01T00:00:00Z`.
     #[schema(format = DateTime)]
     start: String,
-    /// The same; what begins later is left out.
+    /// The exclusive end in RFC 3339 format.
     #[schema(format = DateTime)]
     end: String,
 }
 
-/// Of what trends are wanted.
+/// A request for trend analysis.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Trends {
-    /// From when to when, by the times of the events.
+    /// The range of event times to analyze.
     time_range: TimeRange,
-    /// `threats`, `attacks` or `events`, a class of threats such as `scan`, or one of events such
-    /// as `dns`. Without any, all classes of threats that were found.
+    /// `threats`, `attacks`, `events`, a finding class such as `scan`, or an event class such as
+    /// `dns`. Defaults to every finding class that occurred.
     #[serde(default)]
     categories: Vec<String>,
-    /// How time is cut, in UTC.
+    /// The bucket width. Buckets are aligned to UTC.
     #[serde(default)]
     granularity: Granularity,
 }
 
-/// Where counts go.
+/// The result of a trend analysis.
 #[derive(Serialize, ToSchema)]
 pub struct TrendList {
-    /// How time is cut.
+    /// The bucket width.
     granularity: Granularity,
-    /// Of each category.
+    /// One trend per category.
     trends: Vec<TrendView>,
 }
 
-/// Where the counts of a category go.
+/// The trend of one category.
 #[derive(Serialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 struct TrendView {
-    /// Which.
+    /// The category's name.
     category: String,
-    /// All that were counted.
+    /// The total count in the time range.
     total: u64,
-    /// `rising`, `falling`, or `steady` where chance may explain it.
+    /// `rising`, `falling`, or `steady` if the trend is not statistically significant.
     direction: &'static str,
-    /// By how much they change with each step.
+    /// The change in count per bucket.
     per_step: f64,
-    /// How likely counts without a trend look so.
+    /// The p-value: the probability of such counts if there were no trend.
     chance: f64,
-    /// By step.
+    /// The count per bucket.
     points: Vec<Point>,
 }
 
-/// A count.
+/// The count in one bucket.
 #[derive(Serialize, ToSchema)]
 struct Point {
-    /// When the step begins.
+    /// The start of the bucket.
     time: String,
-    /// What was counted.
+    /// The count.
     count: u64,
 }
 
-/// See where counts go
+/// Analyze trends
 ///
-/// New threats, attacks (events judged to be threats) or events over time. What other nodes counted
-/// is known a minute later. A trend is tested within
-/// days or weeks, whose shape does not count as one; the step that is not over yet is left out of
+/// Returns counts over time of new findings, attacks (events classified as malicious) or all
+/// events. Counts from other nodes arrive with a delay of one minute. The trend test is seasonal,
+/// so daily and weekly patterns do not count as trends. The incomplete last bucket is excluded from
 /// the test.
 #[utoipa::path(
     post,
@@ -184,7 +184,7 @@ fn moment(name: &str, text: &str) -> Result<Timestamp, Problem> {
     Ok(Timestamp::from_micros(time.as_microsecond()))
 }
 
-/// What somebody calls so.
+/// Parses a category name.
 fn measure(name: &str) -> Result<Measure, Problem> {
     let threats = || ThreatClass::ALL.into_iter().find(|class| class.name() == name);
     let events = || EventClass::ALL.into_iter().find(|class| class.name() == name);
@@ -215,56 +215,56 @@ fn category(measure: Measure) -> String {
     }
 }
 
-/// What is to be predicted.
+/// A request for predictions.
 #[derive(Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Predicted {
-    /// As `categories` of `trend-analysis`.
+    /// The metrics to predict, named like the `categories` of `trend-analysis`.
     #[schema(min_items = 1)]
     target_metrics: Vec<String>,
-    /// For how many hours.
+    /// The horizon in hours.
     #[schema(minimum = 1, maximum = 72)]
     forecast_period: i64,
-    /// How likely each value lies in its interval.
+    /// The confidence level of the prediction intervals.
     #[schema(minimum = 0.5, maximum = 0.99)]
     confidence_level: f64,
 }
 
-/// What is expected.
+/// The predictions for the requested metrics.
 #[derive(Serialize, ToSchema)]
 pub struct Predictions {
-    /// Of each metric.
+    /// One prediction per metric.
     predictions: Vec<Prediction>,
 }
 
-/// What is expected of a metric.
+/// The prediction for one metric.
 #[derive(Serialize, ToSchema)]
 struct Prediction {
-    /// Which.
+    /// The metric's name.
     metric: String,
-    /// Methods with their weights; none where there is no forecast.
+    /// The forecasting methods and their weights. Empty if there is no forecast.
     methods: Vec<MethodView>,
-    /// By hour.
+    /// The prediction for each hour.
     points: Vec<Expected>,
-    /// Why there is no forecast.
+    /// The reason if no forecast is available.
     missing: Option<String>,
 }
 
-/// A method's part in a forecast.
+/// A forecasting method's contribution to the ensemble.
 #[derive(Serialize, ToSchema)]
 struct MethodView {
-    /// Its name.
+    /// The method's name.
     name: &'static str,
-    /// Its weight, of 1.
+    /// The method's weight. The weights sum to 1.
     weight: f64,
 }
 
-/// What is expected of an hour.
+/// The prediction for one hour.
 #[derive(Serialize, ToSchema)]
 struct Expected {
-    /// When it begins.
+    /// The start of the hour.
     time: String,
-    /// The count.
+    /// The expected count.
     expected: f64,
     /// The lower bound of the interval.
     low: f64,
@@ -274,7 +274,7 @@ struct Expected {
 
 /// Predict counts
 ///
-/// The forecasts of `/api/v1/forecasts`, with intervals of one level.
+/// Returns the forecasts of `/api/v1/forecasts` with intervals at the requested confidence level.
 #[utoipa::path(
     post,
     path = "/api/threat/predictive-modeling",

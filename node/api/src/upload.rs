@@ -21,18 +21,18 @@ use std::time::Duration;
 use tokio::sync::OwnedSemaphorePermit;
 use tokio::time::timeout;
 
-/// Bytes of a body, before and after decompression. Shippers send batches of up to 20 MiB by
-/// default, and drop a batch that is refused.
+/// The size limit for a body, before and after decompression. Shippers send batches of up to 20 MiB
+/// by default, and drop a batch that is refused.
 const MAX_BYTES: usize = 64 << 20;
 
-/// A body up to this size needs no share of the memory budget: the rate limit bounds those.
+/// Bodies up to this size bypass the memory budget, since the rate limit already bounds them.
 const SMALL_BYTES: usize = 2 << 20;
 
-/// Bytes of the large bodies that a node holds at a time. Further requests wait. One sender gets
-/// at most half, so that it cannot block the others.
+/// The total size of the large bodies that a node buffers at once. Further requests wait
+/// (backpressure). One sender gets at most half, so that it cannot block the others.
 const BUDGET_BYTES: usize = 8 * MAX_BYTES;
 
-/// Time for a whole request: the largest body over a link of 2 Mbit/s.
+/// Allows the largest body over a 2 Mbit/s link.
 pub const UPLOAD_TIMEOUT: Duration = Duration::from_secs(300);
 
 const GZIP_MAGIC: [u8; 2] = [0x1f, 0x8b];
@@ -45,7 +45,7 @@ pub fn is_upload(path: &str) -> bool {
 /// The state that the ingest routes of a node share.
 pub struct Uploads {
     gateway: Arc<Gateway>,
-    /// The time zones of senders, by the name of their key.
+    /// Each sender's time zone, by API key name.
     timezones: BTreeMap<String, Timezone>,
     node_budget: Semaphores,
     sender_budgets: Semaphores,
@@ -198,7 +198,7 @@ impl Upload {
         Err(too_large())
     }
 
-    /// Waits for a share of the memory budget. A request does so once, so it cannot deadlock.
+    /// Waits for a share of the memory budget. A request reserves only once, so it cannot deadlock.
     async fn reserve(&mut self, bytes: usize) {
         if self.budget.is_none() {
             let of_sender = self.uploads.sender_budgets.acquire(&self.source, bytes as u32).await;

@@ -1,4 +1,5 @@
-//! What runs within all nodes: problems first, then one tree for all, and one actor in full.
+//! The actors page: problems first, then one supervision tree for all nodes, and the selected
+//! actor's details.
 
 use super::inspect::inspect;
 use super::look::{encoded, failed, fresh, icon, whole};
@@ -11,61 +12,58 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{list, number, plural, visible};
 
-/// Messages that may wait before that is told: a shard lets eight batches in.
+/// The mailbox depth at which an actor counts as busy. A shard admits eight batches at a time.
 const MANY: u64 = 500;
 
-/// Failures within a minute that are a storm.
+/// The number of failures within a minute that counts as a restart storm.
 const STORM: usize = 3;
 
-/// A failure is told for so long.
+/// The time for which a failure is shown as a problem.
 const TOLD_MS: u64 = 10 * 60_000;
 
-/// Problems that are listed.
 const PROBLEMS: usize = 50;
 
-/// Actors of a list by what waits for them.
+/// The length of the list of busiest actors.
 const TOP: usize = 100;
 
-/// Room for all nodes in a row, and for one at most.
+/// The width in pixels of the strip of all nodes, and the maximum width per node.
 const STRIP: f64 = 274.0;
 const EACH: f64 = 24.0;
 
-/// An actor with the name of its node.
+/// An actor together with the name of its node.
 #[derive(Clone, Copy, Debug)]
 pub struct At<'a> {
-    /// The node.
     pub node: &'a str,
-    /// The actor.
     pub actor: &'a ActorView,
 }
 
 impl At<'_> {
-    /// How it is named in an address.
+    /// Returns the key that identifies the actor in URLs.
     pub fn key(&self) -> String {
         format!("{}/{}", self.node, self.actor.path)
     }
 }
 
-/// An actor's place in the tree that all nodes have: shards are one.
+/// Returns an actor's path without indexes, so that all shards share one row of the tree.
 pub fn role(path: &str) -> String {
     let steps = path.split('/').map(|step| step.split('[').next().unwrap_or_default());
     steps.collect::<Vec<_>>().join("/")
 }
 
-/// What is wrong with an actor.
+/// A health problem of an actor.
 #[derive(Clone, Debug)]
 pub struct Problem {
-    /// The worst first.
+    /// Lower is more severe.
     rank: u8,
-    /// Its shape and colour.
+    /// The icon name, followed by its CSS class.
     pub icon: &'static str,
     pub class: &'static str,
-    /// In a word, and in a sentence.
+    /// A short label, followed by a description.
     pub word: &'static str,
     pub text: String,
 }
 
-/// What is wrong with an actor, if something is.
+/// Returns the actor's most severe problem, if any.
 pub fn problem(actor: &ActorView) -> Option<Problem> {
     let found = |rank, icon, class, word, text| Some(Problem { rank, icon, class, word, text });
     let recent = actor.failures.iter().filter(|failure| failure.ms_ago < 60_000).count();
@@ -111,7 +109,6 @@ pub fn problem(actor: &ActorView) -> Option<Problem> {
     }
 }
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     sheet(ask, &api.actors().await, api.now())
 }
@@ -122,7 +119,7 @@ fn sheet(ask: &Ask, heard: &Heard, now: Duration) -> Sheet {
         let head = html! { div.head #head { h1 { "Actors" } } }.into();
         return Sheet { title: "Actors".into(), class: "actors", head, left, right: Vec::new() };
     };
-    // Those of one region are side by side.
+    // Keep the nodes of a region adjacent.
     let mut nodes: Vec<&NodeActors> = nodes.iter().collect();
     nodes.sort_by(|a, b| (&a.region, &a.node).cmp(&(&b.region, &b.node)));
     let nodes = &nodes[..];
@@ -186,12 +183,12 @@ fn head(nodes: &[&NodeActors], all: usize, problems: &[(At<'_>, Problem)]) -> Pa
     .into()
 }
 
-/// The address of an actor on this page.
+/// Returns the URL that selects an actor on this page.
 fn link(at: &At<'_>) -> String {
     format!("/actors?on={}", encoded(&at.key()))
 }
 
-/// A path without its root, as it is read.
+/// Formats a path for display, without its root.
 pub fn short(path: &str) -> String {
     path.split('/').skip(1).collect::<Vec<_>>().join(" / ")
 }
@@ -223,7 +220,7 @@ fn lints(
     .into()
 }
 
-/// Whether a path has all words that somebody typed.
+/// Returns whether every word of the filter occurs in the node name or the path.
 fn reads(ask: &Ask, node: &str, path: &str) -> bool {
     let words = ask.field("q").to_lowercase();
     words.split_whitespace().all(|word| node.contains(word) || path.to_lowercase().contains(word))
@@ -250,7 +247,7 @@ fn bar_of_tree(ask: &Ask, now: Duration, heard: &Heard) -> Markup {
     }
 }
 
-/// All actors of one place in the tree.
+/// Renders the supervision tree, with one row for all actors that share a role.
 fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
     let mut roles: Vec<(String, Vec<At<'_>>)> = Vec::new();
     let mut places: BTreeMap<String, usize> = BTreeMap::new();
@@ -282,12 +279,12 @@ fn tree(ask: &Ask, nodes: &[&NodeActors], all: &[At<'_>], now: Duration, heard: 
     .into()
 }
 
-/// How wide a node's column is, with what stands between regions.
+/// Returns the width of one node's column, including its gap.
 fn width(nodes: &[&NodeActors]) -> f64 {
     (STRIP / nodes.len().max(1) as f64).min(EACH)
 }
 
-/// The regions, each above its nodes.
+/// Renders the region labels above the node columns.
 fn regions(nodes: &[&NodeActors]) -> Markup {
     let mut names: Vec<(&str, usize)> = Vec::new();
     for node in nodes {
@@ -345,10 +342,10 @@ fn row(role: &str, actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
     }
 }
 
-/// A column for each node: how much waits there, drawn as its height.
+/// Renders one bar per node, whose height shows the mailbox depth.
 fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
     let each = width(nodes);
-    // Those of one node follow each other.
+    // The actors of one node are contiguous.
     let by_node = actors.chunk_by(|a, b| a.node == b.node);
     let by_node: BTreeMap<&str, &[At<'_>]> = by_node.map(|own| (own[0].node, own)).collect();
     let bar = |node: &NodeActors| {
@@ -356,7 +353,7 @@ fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
         let waits: u64 = own().filter_map(|at| Some(at.actor.mailbox?.depth)).sum();
         let bad =
             own().filter_map(|at| problem(at.actor)).filter(|p| p.rank < 5).min_by_key(|p| p.rank);
-        // Twice as much is a little higher.
+        // Logarithmic scale.
         let height = (1.0 + 2.0 * (waits as f64 + 1.0).log2()).min(16.0);
         let class = match bad.map(|problem| problem.class) {
             Some("bad") => "bad",
@@ -383,7 +380,7 @@ fn strip(actors: &[At<'_>], nodes: &[&NodeActors]) -> Markup {
     }
 }
 
-/// The actors for which most waits.
+/// Renders the actors with the deepest mailboxes.
 fn top(ask: &Ask, all: &[At<'_>], now: Duration, heard: &Heard) -> Part {
     let mut busiest: Vec<&At<'_>> = all
         .iter()
@@ -447,7 +444,7 @@ mod tests {
         assert_eq!(word(&ActorView { failures, ..well }), Some("Restart storm"));
     }
 
-    /// How long this thread was on a processor: other tests run beside it.
+    /// Returns this thread's CPU time. Wall time would be skewed by concurrent tests.
     fn on_processor() -> Duration {
         let told = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap();
         Duration::from_nanos(told.split(' ').next().unwrap().parse().unwrap())
@@ -488,7 +485,7 @@ mod tests {
         let ((_, least), (sheet, took)) = (timed(&few), timed(&heard));
         let bytes: usize = sheet.left.iter().chain(&sheet.right).map(|part| part.0.len()).sum();
         assert!(sheet.head.0.contains("100,000 actors"), "{:?}", sheet.head);
-        // Ten times as many take ten times as long, however fast the machine is.
+        // Rendering must scale linearly, regardless of the machine's speed.
         assert!(
             bytes < 300 << 10 && took < least * 25,
             "{bytes} B in {took:?}, a tenth in {least:?}"

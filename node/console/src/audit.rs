@@ -1,4 +1,4 @@
-//! What people and programs changed, and whether the log of it is whole.
+//! The audit page: recent changes, and the integrity of their hash chain.
 
 use super::look::{empty, encoded, icon, when};
 use super::{Ask, Part, Sheet, changes};
@@ -8,13 +8,11 @@ use maud::html;
 use regions::control_log::audit::{Entry, Link};
 use text::{number, plural, visible};
 
-/// Entries of a page.
 const ROWS: usize = 100;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let now = api.wall();
-    // The log keeps the latest; all are in the files of nodes.
+    // The control log retains only the latest entries; the nodes' audit files have all of them.
     let read = api.agreement.read(|log| {
         let (before, entries) = log.audit().after(0);
         let all: Vec<(u64, Entry, Link)> =

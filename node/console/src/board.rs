@@ -1,8 +1,9 @@
-//! The findings as pages list them: a row for each kind of threat by a source, over all of its
-//! hours, and the incidents that they make.
+//! A cache of all findings as the console lists them: one row per entity and class across all
+//! hours, plus the incidents they form.
 //!
-//! While somebody looks, the console has all findings, and hears of each change. How often they are
-//! sorted anew follows from how long that takes, so that many findings cost no more than few.
+//! While the console is in use, the cache holds every finding and receives each change. The
+//! interval between re-sorts is proportional to the time a sort takes, so the CPU cost does not
+//! grow with the number of findings.
 
 use crate::Console;
 use admin::{Error, MOST, assignee, incidents, label_of};
@@ -14,84 +15,80 @@ use std::time::Duration;
 use threat::{Classification, Incident, Severity, Text, ThreatId, Timestamp, lock};
 use tokio::sync::{Mutex as Turn, watch};
 
-/// What sorting may cost: one part in so many of a core.
+/// Sorting may use one part in this many of a CPU core.
 const SHARE: u32 = 30;
 
-/// After this time all findings are read anew: closed ones are removed some day, of which nobody
-/// tells.
+/// The interval between full reloads. Closed findings eventually expire without a change
+/// notification.
 const ANEW: Duration = Duration::from_secs(600);
 
-/// Findings that nobody looked at for so long are forgotten.
+/// The cache is dropped after going unused for this long.
 const UNSEEN: Duration = Duration::from_secs(900);
 
-/// A kind of threat by one source.
+/// The findings of one class for one entity.
 #[derive(Clone, Debug)]
 pub struct Row {
-    /// One for each hour, the gravest first; there is always one.
+    /// One finding per hour, most severe first. Never empty.
     records: Vec<Arc<Record>>,
 }
 
 impl Row {
-    /// The gravest.
+    /// Returns the most severe finding.
     pub fn first(&self) -> &Record {
         &self.records[0]
     }
 
-    /// All.
     pub fn records(&self) -> impl Iterator<Item = &Record> {
         self.records.iter().map(|record| &**record)
     }
 
-    /// How many there are.
     pub const fn len(&self) -> usize {
         self.records.len()
     }
 
-    /// How bad it is.
     pub fn severity(&self) -> Severity {
         self.first().gravity()
     }
 
-    /// Verdicts in all.
+    /// Returns the total number of verdicts.
     pub fn verdicts(&self) -> u64 {
         self.records().map(Record::verdicts).sum()
     }
 
-    /// When it was seen first and last.
+    /// Returns the first-seen and last-seen times.
     pub fn seen(&self) -> (Timestamp, Timestamp) {
         let first = self.records().map(|r| r.first_seen).min();
         let last = self.records().map(|r| r.last_seen).max();
         (first.unwrap_or_default(), last.unwrap_or_default())
     }
 
-    /// Whether there is still something to do.
+    /// Returns whether the findings have not been closed.
     pub fn is_open(&self) -> bool {
         self.first().status() != Status::Closed
     }
 
-    /// Who works on it.
     pub fn assignee(&self) -> Option<&Text> {
         self.records().find_map(assignee)
     }
 
-    /// What somebody said it is.
+    /// Returns the analyst's classification, if any.
     pub fn label(&self) -> Option<Classification> {
         self.records().find_map(label_of)
     }
 }
 
-/// All findings at one moment.
+/// A sorted snapshot of all findings.
 #[derive(Debug, Default)]
 pub struct Sorted {
-    /// The gravest first.
+    /// Most severe first.
     pub rows: Vec<Row>,
-    /// The row of each finding.
+    /// The row index of each finding.
     places: HashMap<ThreatId, usize>,
-    /// What is to be handled, the gravest first.
+    /// The open incidents, most severe first.
     pub incidents: Vec<Incident>,
-    /// Open findings that are in no incident, since there are too many.
+    /// The number of open findings beyond the limit for incident grouping.
     pub left_out: usize,
-    /// Findings, open and closed.
+    /// The total number of findings, open and closed.
     pub known: usize,
 }
 
@@ -121,18 +118,17 @@ impl Sorted {
         }
     }
 
-    /// The row of a finding.
+    /// Returns the row that contains a finding.
     pub fn row(&self, id: ThreatId) -> Option<&Row> {
         self.rows.get(*self.places.get(&id)?)
     }
 
-    /// A finding.
     pub fn record(&self, id: ThreatId) -> Option<&Record> {
         self.row(id)?.records().find(|record| record.id == id)
     }
 }
 
-/// What is known, and what came while all of it was read.
+/// The cached findings, and the changes that arrived during a reload.
 #[derive(Default)]
 struct Held {
     all: Option<BTreeMap<ThreatId, Arc<Record>>>,
@@ -140,7 +136,7 @@ struct Held {
     looked: Duration,
 }
 
-/// What was sorted, from which version, when, and how long that took.
+/// The latest snapshot, with its version, creation time and cost.
 #[derive(Default)]
 struct Last {
     sorted: Arc<Sorted>,
@@ -150,7 +146,7 @@ struct Last {
     took: Duration,
 }
 
-/// The findings, while somebody looks.
+/// Caches all findings while the console is in use.
 #[derive(Default)]
 pub struct Board {
     held: Mutex<Held>,
@@ -159,7 +155,7 @@ pub struct Board {
 }
 
 impl Board {
-    /// These findings have changed.
+    /// Applies changed findings, or drops the cache if it has been idle.
     pub fn changed(&self, records: &[Record], now: Duration) {
         let mut held = lock(&self.held);
         if now.saturating_sub(held.looked) > UNSEEN {
@@ -177,23 +173,23 @@ impl Board {
         self.version.send_modify(|version| *version += 1);
     }
 
-    /// Hears of each change.
+    /// Returns a receiver that is notified of each change.
     pub fn follow(&self) -> watch::Receiver<u64> {
         self.version.subscribe()
     }
 }
 
 impl Console {
-    /// All findings, sorted.
+    /// Returns a sorted snapshot of all findings.
     ///
     /// # Errors
-    /// Why they cannot be read.
+    /// Returns an error if the findings cannot be read.
     pub(super) async fn sorted(&self) -> Result<Arc<Sorted>, Error> {
         let board = &self.board;
         let mut last = board.last.lock().await;
         let now = self.now();
         lock(&board.held).looked = now;
-        // In a state nobody tells of changes; each one has an entry in the audit log.
+        // A standalone store sends no change notifications, but every change adds an audit entry.
         let changes = match self.findings().cluster() {
             Some(_) => 0,
             None => self.agreement.read(|log| log.audit().count()).unwrap_or_default(),
@@ -220,7 +216,7 @@ impl Console {
             held.all.iter().flat_map(|all| all.values().cloned()).collect()
         };
         let begun = self.now();
-        // A hundred thousand take a while.
+        // Sorting 100,000 findings is too slow for an async worker.
         let sorted = tokio::task::spawn_blocking(move || Sorted::of(records)).await;
         let sorted = Arc::new(sorted.unwrap_or_default());
         let took = self.now().saturating_sub(begun);

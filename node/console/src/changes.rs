@@ -1,9 +1,9 @@
-//! What people and programs changed, in words.
+//! Human-readable descriptions of audit entries.
 
 use regions::control_log::audit::Entry;
 use serde_json::Value;
 
-/// What an entry of the audit log tells: who is in front of it.
+/// Describes an audit entry as a phrase that follows the user's name.
 pub fn words(entry: &Entry) -> String {
     let (method, path) = entry.what.split_once(' ').unwrap_or(("", &entry.what));
     let path = path.split('?').next().unwrap_or_default();
@@ -58,7 +58,8 @@ pub fn words(entry: &Entry) -> String {
     }
 }
 
-/// What operators change with their certificates, which has names of its own: `AddPass`.
+/// Describes a command that an operator issued with a certificate. These are recorded under their
+/// command name, such as `AddPass`.
 fn command(name: &str, detail: &str) -> String {
     let mut words = String::from("by certificate:");
     for letter in name.chars() {
@@ -71,13 +72,14 @@ fn command(name: &str, detail: &str) -> String {
     text.map_or_else(|| words.clone(), |name| format!("{words}, {name}"))
 }
 
-/// A text of the JSON that was sent. Of a long one its beginning is noted alone.
+/// Extracts a string field from the audited JSON body, which may be truncated and so cannot be
+/// parsed.
 fn field(detail: &str, name: &str) -> String {
     let text = detail.split_once(&format!("\"{name}\":\"")).map(|(_, text)| text);
     text.and_then(|text| text.split('"').next()).unwrap_or("…").to_owned()
 }
 
-/// What was said of findings.
+/// Describes a triage update.
 fn triage(detail: &str, what: &str) -> String {
     let change = detail.split_once("\"change\":").map_or(detail, |(_, change)| change);
     let end = change.find('}').map_or(change.len(), |end| end + 1);

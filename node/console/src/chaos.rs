@@ -1,4 +1,5 @@
-//! Chaos experiments on simulated clusters: choose one, watch it, and read what broke.
+//! The chaos page: start an experiment on a simulated cluster, follow it, and inspect violated
+//! invariants.
 
 use super::deeds::{Deed, Planned};
 use super::look::{bar, empty, icon, when};
@@ -12,10 +13,9 @@ use serde_json::{Value, json};
 use text::{number, plural, visible};
 use threat::Timestamp;
 
-/// What is under way: a run, or a seed of one that is replayed.
+/// The run in progress, with the seed if it is a replay.
 type Busy = Option<(u32, Option<u64>)>;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let Some(all) = api.experiments() else {
         let head = html! { div.head #head { h1 { "No experiments here" } } }.into();
@@ -23,7 +23,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     };
     let (runs, busy, now) = (all.runs(), all.busy(), api.wall());
     let named = ask.field("run").parse().ok();
-    // What somebody has just started is the latest.
+    // Default to the latest run, which is the one just started.
     let shown = runs.iter().find(|run| named.is_none_or(|number: u32| run.number == number));
     let may = ask.may(Resource::Regions);
     Sheet {
@@ -50,7 +50,7 @@ fn head(last: Option<&Run>) -> Part {
     .into()
 }
 
-/// How a run is, in words.
+/// Summarizes a run's progress or result.
 fn outcome(run: &Run) -> String {
     let (far, asked) = (&run.far, run.asked.seeds);
     let done = plural(far.done(), "seed", "seeds");
@@ -132,7 +132,7 @@ fn counts(run: &Run) -> Markup {
     }
 }
 
-/// A seed with a report.
+/// Renders the report of one seed.
 fn seed(run: &Run, report: &Report, busy: Busy, may: bool) -> Markup {
     let file = format!("/api/v1/experiments/runs/{}/reports/{}", run.number, report.seed);
     let replays = busy == Some((run.number, Some(report.seed)));
@@ -204,7 +204,7 @@ fn experiments(ask: &Ask, known: &[Known], busy: Busy, may: bool) -> Part {
     .into()
 }
 
-/// A sentence of an experiment, in which commands stand as in Markdown.
+/// Renders a description, formatting text between backticks as code.
 fn said(about: &str) -> Markup {
     html! { @for (n, part) in about.split('`').enumerate() {
         @if n % 2 == 1 { code { (part) } } @else { (part) }
@@ -219,7 +219,7 @@ fn begin(one: &Known, busy: Busy, may: bool) -> Markup {
     };
     let most = u64::from(*MINUTES.end());
     let threads = plural(Experiments::threads() as u64, "thread", "threads");
-    // A whole new page begins at its top, where the run is.
+    // `data-whole` forces a full page load, which scrolls to the run at the top.
     html! {
         form.stack method="post" action="/do/experiment" data-whole {
             input type="hidden" name="experiment" value=(one.name);
@@ -246,7 +246,7 @@ fn begin(one: &Known, busy: Busy, may: bool) -> Markup {
     }
 }
 
-/// What a form of this page asks the API for.
+/// Translates a form of this page into API calls.
 pub fn plan<'a>(deed: &str, field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let count = |name: &str| -> Result<u64, String> {
         let text = field(name).and_then(|text| text.trim().parse().ok());

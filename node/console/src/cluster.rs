@@ -1,4 +1,5 @@
-//! The nodes and their regions: who hears whom, who owns what, and orders with their plan.
+//! The cluster page: links between regions, nodes, Raft state, workload ownership, and region
+//! operations with their plans.
 
 use super::look::{ago, bar, failed, fresh, icon};
 use super::map::{MOST, Place, map};
@@ -14,11 +15,10 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use text::{list, number, plural, visible};
 
-/// News that are older than this do not come: nodes tell each other twice a second that they are
-/// there.
+/// A link whose last heartbeat is older than this is shown as down. Nodes send heartbeats twice a
+/// second.
 const SILENT_MS: u64 = 3_000;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (survey, actors) = tokio::join!(api.survey(), api.actors());
     let now = api.now();
@@ -48,7 +48,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     }
 }
 
-/// The region and the order that the address names; else the region that is worst off.
+/// Returns the region and operation selected in the URL. Defaults to the least healthy region.
 fn wanted(ask: &Ask, seen: &Survey) -> (String, Option<Order>) {
     let all = &seen.regions.regions;
     let named = all.keys().find(|name| **name == ask.field("region"));
@@ -57,7 +57,7 @@ fn wanted(ask: &Ask, seen: &Survey) -> (String, Option<Order>) {
     (region, Order::of(ask.field("order")))
 }
 
-/// Names of nodes that do not respond.
+/// Returns the names of the region's unreachable nodes.
 fn away(region: &RegionStatus) -> Vec<String> {
     let away = region.nodes.iter().filter(|(_, node)| !node.reachable);
     away.map(|(name, _)| name.clone()).collect()
@@ -99,7 +99,8 @@ fn head(seen: &Survey) -> Part {
     .into()
 }
 
-/// How long ago a region heard of another: the freshest news of any of its nodes.
+/// Returns the age in milliseconds of the latest heartbeat that any node in `by` received from
+/// region `from`.
 fn heard(seen: &Survey, from: &str, by: &str) -> Option<u64> {
     let listeners = seen.members.values().filter(|seat| seat.region == by);
     let news = listeners.filter_map(|seat| seat.says.as_ref()).flat_map(|says| &says.heard_ms);
@@ -310,7 +311,7 @@ fn workloads(survey: &Heard<Survey>, seen: &Survey, now: Duration) -> Part {
     .into()
 }
 
-/// What an order does, in a sentence.
+/// Describes the effect of a region operation.
 const fn means(order: Order) -> &'static str {
     match order {
         Order::Drain => {
@@ -387,7 +388,7 @@ fn end(region: &str, has: Order, may: bool) -> Markup {
     }
 }
 
-/// Why something is done: it stands in the audit log.
+/// Renders the input for the reason that is recorded in the audit log.
 pub fn reason(example: &str) -> Markup {
     html! {
         label.field { span { "Reason (goes to the audit log)" }

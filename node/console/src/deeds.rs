@@ -1,5 +1,5 @@
-//! What people do: forms that become requests to the API. So whoever sends them has to be on a page
-//! of this node and have the permission, and each change is noted, as for programs.
+//! Console actions: forms that are translated into API requests. They therefore get the API's
+//! same-origin check, RBAC and audit logging.
 
 use super::exceptions::rules;
 use super::frame::problem;
@@ -25,20 +25,20 @@ use std::sync::Mutex;
 use text::plural;
 use threat::{Text, lock};
 
-/// Deeds that can be taken back: those of some minutes of a large team.
+/// The number of actions that can be undone: several minutes' worth for a large team.
 const KEPT: usize = 256;
 
-/// Bytes of an answer of the API that are read.
+/// The size limit for reading an API response.
 const ANSWER_BYTES: usize = 4 << 20;
 
-/// The routes of the API.
+/// The API router, for in-process calls.
 #[derive(Clone)]
 pub struct Routes(pub Router);
 
-/// The fields of a form, in their order.
+/// The fields of a form, in order.
 pub type Form = Vec<(String, String)>;
 
-/// A request to the API.
+/// An API request made on a user's behalf.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct Deed {
     pub method: &'static str,
@@ -46,7 +46,7 @@ pub(super) struct Deed {
     pub body: Value,
 }
 
-/// What was done, and what takes it back.
+/// A completed action and the calls that undo it.
 #[derive(Clone, Debug)]
 struct Told {
     token: String,
@@ -55,7 +55,7 @@ struct Told {
     back: Vec<Deed>,
 }
 
-/// What was done lately.
+/// Recently completed actions, for confirmation toasts and undo.
 #[derive(Default)]
 pub struct Done(Mutex<VecDeque<Told>>);
 
@@ -74,14 +74,14 @@ impl Done {
         lock(&self.0).iter().find(|told| told.token == token && told.who == *who).cloned()
     }
 
-    /// What was done, in words, and whether it can be taken back.
+    /// Returns an action's confirmation message and whether it can be undone.
     pub fn words(&self, who: &Text, token: &str) -> Option<(String, bool)> {
         let told = self.find(who, token)?;
         Some((told.words, !told.back.is_empty()))
     }
 }
 
-/// Does what a form asks for, and leads back to where it was sent from.
+/// Executes a form's action and redirects back to the page that submitted it.
 pub async fn act(
     api: &Console,
     routes: &Routes,
@@ -141,7 +141,7 @@ pub async fn act(
     Redirect::to(&format!("{to}{sign}done={token}")).into_response()
 }
 
-/// Asks the API for whoever sent a form.
+/// Calls the API with the credentials and origin headers of the form submission.
 async fn ask(routes: &Routes, headers: &HeaderMap, deed: Deed) -> Response {
     let Deed { method, path, body } = deed;
     let site = HeaderName::from_static("sec-fetch-site");
@@ -161,7 +161,7 @@ async fn ask(routes: &Routes, headers: &HeaderMap, deed: Deed) -> Response {
     }
 }
 
-/// What takes back that something was made.
+/// Returns the call that deletes a resource, given the response that created it.
 async fn removal(path: &str, answer: Response) -> Option<Deed> {
     let made = to_bytes(answer.into_body(), ANSWER_BYTES).await.ok()?;
     let made: Value = serde_json::from_slice(&made).ok()?;
@@ -169,7 +169,7 @@ async fn removal(path: &str, answer: Response) -> Option<Deed> {
     Some(Deed { method: "DELETE", path, body: Value::Null })
 }
 
-/// What an answer of the API says is wrong.
+/// Extracts the status and error detail from an API response.
 async fn reason(answer: Response) -> (StatusCode, String) {
     let status = answer.status();
     let is_told =
@@ -216,7 +216,7 @@ fn with_cookies(answer: &Response, mut told: Response) -> Response {
     told
 }
 
-/// What is to be asked for, in words, and what takes it back.
+/// The calls to make, the confirmation message, and the calls that undo them.
 pub(super) type Planned = Result<(Vec<Deed>, String, Vec<Deed>), String>;
 
 fn password(new: Option<&String>, again: Option<&String>, current: Option<&String>) -> Planned {
@@ -229,7 +229,7 @@ fn password(new: Option<&String>, again: Option<&String>, current: Option<&Strin
     Ok((vec![deed], "Your password is set; other sessions have ended".into(), Vec::new()))
 }
 
-/// Does something with an actor.
+/// Plans an actor command.
 fn act_on<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let (node, path) = field("node").zip(field("path")).ok_or("name an actor")?;
     let act = field("act").ok_or("say what is to be done")?;
@@ -249,7 +249,7 @@ fn act_on<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((vec![deed(act)], words, back.map(deed).into_iter().collect()))
 }
 
-/// Has something known no longer reported.
+/// Plans the creation of an exception.
 fn except<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let given = |name: &str| field(name).map(|text| text.trim()).filter(|text| !text.is_empty());
     let rules: Vec<&str> = field("rules").map_or_else(Vec::new, |r| rules(r).collect());
@@ -272,7 +272,7 @@ fn unexcept(id: Option<&String>) -> Planned {
     Ok((vec![deed], "What it hid is reported from now on".into(), Vec::new()))
 }
 
-/// Adds, tests or removes somebody who is told of findings.
+/// Plans adding, testing or removing a notification channel.
 fn notify<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let name = field("name").ok_or("name a target")?;
     let path = format!("/api/v1/notify/targets/{}", encoded(name));
@@ -298,7 +298,7 @@ fn notify<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((deeds, words, Vec::new()))
 }
 
-/// Runs a playbook, or says something to a run.
+/// Plans starting, answering or undoing a playbook run, or toggling the emergency stop.
 fn respond<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let act = field("act").map_or("", String::as_str);
     let run = || field("run").map(|run| encoded(run)).ok_or("name a run");
@@ -324,7 +324,7 @@ fn respond<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((vec![Deed { method, path, body }], words, Vec::new()))
 }
 
-/// Runs a cycle of learning, or changes what learning may do.
+/// Plans starting a training cycle or changing the retraining mode.
 fn learning<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let act = field("act").ok_or("say what learning is to do")?;
     let (method, path, body, words) = match &**act {
@@ -336,7 +336,7 @@ fn learning<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((vec![Deed { method, path: path.into(), body }], words, Vec::new()))
 }
 
-/// Makes a version of a playbook the active one.
+/// Plans the activation of a playbook version.
 fn playbook<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let name = field("name").ok_or("name a playbook")?;
     let version: u64 = field("version").and_then(|v| v.parse().ok()).ok_or("name a version")?;
@@ -346,7 +346,7 @@ fn playbook<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((vec![Deed { method: "PUT", path, body }], words, Vec::new()))
 }
 
-/// Takes a bundle further, or back.
+/// Plans promoting or rolling back a model bundle.
 fn bundle<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     let version: u64 =
         field("version").and_then(|v| v.parse().ok()).ok_or("name the version of a bundle")?;
@@ -361,7 +361,7 @@ fn bundle<'a>(field: &impl Fn(&str) -> Option<&'a String>) -> Planned {
     Ok((vec![Deed { method: "PUT", path, body }], words, Vec::new()))
 }
 
-/// Orders something for a region, or ends what was ordered.
+/// Plans a region operation, or its end if `order` is `None`.
 fn order(region: Option<&String>, order: Option<&String>, reason: Option<&String>) -> Planned {
     let region = region.ok_or("name a region")?;
     let reason = reason.filter(|reason| !reason.trim().is_empty()).ok_or("give a reason")?;
@@ -377,13 +377,14 @@ fn order(region: Option<&String>, order: Option<&String>, reason: Option<&String
     })
 }
 
-/// One change of several findings.
+/// Returns a bulk triage call.
 fn change(ids: &[String], change: &Value) -> Deed {
     let body = json!({ "ids": ids, "change": change });
     Deed { method: "POST", path: "/api/v1/findings/changes".into(), body }
 }
 
-/// What is known of findings before they are changed: where a run keeps them, their label alone.
+/// Returns the triage update that restores a finding's current state. A standalone run stores only
+/// the label.
 fn before(record: &Record, in_cluster: bool) -> Value {
     let label = label_of(record);
     if !in_cluster {
@@ -394,7 +395,8 @@ fn before(record: &Record, in_cluster: bool) -> Value {
     json!({ "status": status, "assignee": assignee, "classification": label })
 }
 
-/// Changes findings: `row` names one of the list, `finding` one alone.
+/// Plans a triage update. Each `row` field selects a whole row of the list, and each `finding`
+/// field one finding.
 async fn triage(api: &Console, caller: &Caller, form: &Form) -> Planned {
     let sorted = api.sorted().await.map_err(|error| error.to_string())?;
     let all = |name: &'static str| form.iter().filter(move |(n, _)| n == name).map(|(_, v)| v);
@@ -425,7 +427,7 @@ async fn triage(api: &Console, caller: &Caller, form: &Form) -> Planned {
         "unlabel" => (json!({ "classification": null }), "without a label again"),
         _ => return Err("this form says nothing of the findings".into()),
     };
-    // Those that were alike go back together.
+    // Findings with the same previous state are restored in one call.
     let mut alike: BTreeMap<String, (Value, Vec<String>)> = BTreeMap::new();
     for (id, record) in &records {
         let was = before(record, in_cluster);
@@ -435,7 +437,7 @@ async fn triage(api: &Console, caller: &Caller, form: &Form) -> Planned {
     let ids: Vec<String> = records.keys().cloned().collect();
     let mut deeds = vec![change(&ids, &said)];
     if say == "expected" {
-        // A single run closes nothing.
+        // A standalone run cannot close findings.
         if !in_cluster {
             (deeds, back) = Default::default();
         }
@@ -445,7 +447,8 @@ async fn triage(api: &Console, caller: &Caller, form: &Form) -> Planned {
     Ok((deeds, words, back))
 }
 
-/// What hides findings like these. Those of several hours share one exception.
+/// Returns the calls that create exceptions for `records`. Findings that differ only by hour share
+/// one exception.
 fn exceptions<'a>(
     api: &Console,
     records: impl Iterator<Item = &'a Record>,

@@ -6,18 +6,18 @@ use axum::http::HeaderMap;
 use maud::{Markup, PreEscaped, html};
 use serde_json::Value;
 
-/// The page for people.
+/// The pre-rendered body of the API documentation page.
 #[derive(Clone)]
 pub struct Docs(PreEscaped<String>);
 
 impl Docs {
-    /// The same in the colours that somebody chose.
+    /// Renders the page in the user's chosen theme.
     pub fn page(&self, headers: &HeaderMap) -> String {
         outside("API", headers, &self.0).into_string()
     }
 }
 
-/// What it says.
+/// Renders the documentation from an OpenAPI document.
 pub fn docs(all: &Value) -> Docs {
     let routes = |part: &str| -> Vec<(String, &str, &Value)> {
         let paths = all["paths"].as_object().into_iter().flatten();
@@ -52,7 +52,7 @@ pub fn docs(all: &Value) -> Docs {
     })
 }
 
-/// Words of a description; what stands between backticks is code.
+/// Renders a description, formatting text between backticks as code.
 fn words(value: &Value) -> Markup {
     html! {
         @for (at, part) in text(value).split('`').enumerate() {
@@ -101,7 +101,7 @@ fn route(method: &str, path: &str, it: &Value, all: &Value) -> Markup {
     }
 }
 
-/// The fields of a schema, if it is one with fields.
+/// Renders a schema's properties, if it has any.
 fn fields(schema: &Value, all: &Value) -> Markup {
     let found = |schema: &Value| {
         let name = text(&schema["$ref"]).rsplit('/').next().unwrap_or_default().to_owned();

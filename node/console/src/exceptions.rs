@@ -1,5 +1,5 @@
-//! What is known and not reported: the list, and a form that shows what a new exception would hide
-//! before it is added.
+//! The exceptions page: the current list, and a form that previews which findings a new exception
+//! would suppress.
 
 use super::look::{empty, failed, when};
 use super::{Ask, Part, Sheet};
@@ -14,22 +14,21 @@ use text::{number, plural, visible};
 use threat::exception::{Exception, MODELS};
 use threat::{Text, ThreatId, Timestamp};
 
-/// Findings that are looked through for what an exception would hide, and those that are named.
+/// The number of findings that the preview scans, followed by the number that it lists.
 const LOOKED: usize = 10_000;
 const NAMED: usize = 5;
 
-/// Days for which an exception may hold, and for which it usually does.
+/// The selectable lifetimes in days, followed by the default.
 const DAYS: [(u16, &str); 5] =
     [(1, "a day"), (7, "a week"), (30, "30 days"), (90, "90 days"), (365, "a year")];
 const USUAL: u16 = 30;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let now = api.wall();
     let listed = api.findings().exceptions().await;
     let sorted = api.sorted().await.unwrap_or_default();
     let of = ask.field("finding").parse::<ThreatId>().ok().and_then(|id| sorted.record(id));
-    // As one that is added now holds.
+    // Preview the exception with the default lifetime.
     let until = now.plus_secs(f64::from(USUAL) * 86_400.0);
     let wanted = wanted(ask, of).map(|one| Exception { until, ..one });
     let records = || sorted.rows.iter().flat_map(|row| row.records()).take(LOOKED);
@@ -47,7 +46,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     }
 }
 
-/// What the fields of the form name; at first what is proposed for a finding.
+/// Returns the exception described by the form, or initially the one proposed for `finding`.
 fn wanted(ask: &Ask, of: Option<&Record>) -> Option<Exception> {
     let field = |name: &str| Some(ask.field(name).trim()).filter(|text| !text.is_empty());
     if !ask.query.contains_key("host") {
@@ -64,7 +63,7 @@ fn wanted(ask: &Ask, of: Option<&Record>) -> Option<Exception> {
     (!exception.scope().is_empty()).then_some(exception)
 }
 
-/// Rules as they are typed: one a line.
+/// Splits the rules field, which has one rule per line.
 pub fn rules(text: &str) -> impl Iterator<Item = &str> {
     text.lines().map(str::trim).filter(|line| !line.is_empty())
 }
@@ -178,7 +177,7 @@ fn add(
     .into()
 }
 
-/// What an exception would have hidden.
+/// Renders the findings that an exception would have suppressed.
 fn effect(wanted: &Exception, hidden: &[&Record], looked: usize) -> Markup {
     html! {
         div.plan {

@@ -1,4 +1,4 @@
-//! What the next days bring: hours that were counted, with the bands of what is expected.
+//! The forecast page: hourly history with prediction intervals for the coming days.
 
 use super::look::{clock, empty, failed, fresh_enough};
 use super::plot::{self, Frame};
@@ -12,23 +12,21 @@ use report::forecasts::short;
 use text::{list, visible};
 use threat::Timestamp;
 
-/// Hours that are drawn: a week, and what comes.
+/// Chart sizes. The large chart shows a week of history and the full forecast.
 const LARGE: Frame = Frame { past: 168, next: 72, height: 170.0 };
 const SMALL: Frame = Frame { past: 72, next: 24, height: 70.0 };
 
-/// Classes that have a picture of their own, the most frequent first.
+/// The number of classes that get their own chart, most frequent first.
 const CLASSES: usize = 12;
 
-/// Critical windows that are listed.
 const WINDOWS: usize = 12;
 
-/// An outlook with what follows from it, where it has a forecast.
+/// An outlook and, if it has a forecast, the analysis derived from it.
 struct One<'a> {
     outlook: &'a Outlook,
     made: Option<Made>,
 }
 
-/// The page.
 pub async fn page(api: &Console, _: &Ask) -> Sheet {
     let (heard, now, wall) = (api.outlooks().await, api.now(), api.wall());
     let hours = Settings::default().horizon;
@@ -82,7 +80,7 @@ fn last_day(outlook: &Outlook) -> u64 {
     values[values.len().saturating_sub(24)..].iter().sum::<f64>() as u64
 }
 
-/// What is counted, in a word for people.
+/// Returns the display name of a measure.
 const fn word(measure: Measure) -> &'static str {
     match measure {
         Measure::Events(_) => "Events",
@@ -143,7 +141,7 @@ fn large(one: &One<'_>, now: Timestamp, fresh: Markup) -> Part {
     .into()
 }
 
-/// When it may get too much.
+/// Renders the critical windows, in which unusually high counts are likely.
 fn critical(all: &[One<'_>], now: Timestamp) -> Part {
     let mut windows: Vec<_> = all
         .iter()

@@ -1,4 +1,5 @@
-//! What stands around every page: its head, the bar with all pages on top, and the keys.
+//! The layout shared by all pages: the document head, navigation bar, dialogs and keyboard
+//! shortcuts.
 
 use super::look::icon;
 use super::others::others;
@@ -15,24 +16,24 @@ use axum::response::{Html, IntoResponse, Redirect, Response};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use regions::control_log::access::Caller;
 
-/// Shapes of all icons.
+/// The SVG sprite with all icons.
 const ICONS: PreEscaped<&str> = PreEscaped(include_str!("icons.svg"));
 
-/// The flame of the mark, in a square of 24.
+/// The SVG path of the logo's flame, in a 24 by 24 box.
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";
 
-/// Bytes of an error that is told on a page.
+/// The size limit for an error body that is rendered as a page.
 const TOLD_BYTES: usize = 64 << 10;
 
-/// A page in the bar.
+/// An entry in the navigation bar.
 pub struct Place {
     pub path: &'static str,
     pub name: &'static str,
     pub icon: &'static str,
-    /// The key that leads there, after `g`.
+    /// The shortcut key that follows `g`.
     key: &'static str,
-    /// Whether a single run has it, too.
+    /// Whether the page is also available in standalone mode.
     alone: bool,
 }
 
@@ -48,7 +49,7 @@ const PLACES: &[Place] = &[
     Place { path: "/audit", name: "Audit", icon: "ask", key: "u", alone: true },
 ];
 
-/// The pages that there are.
+/// Returns the navigation entries available on this node.
 pub fn places(api: &Console) -> impl Iterator<Item = &'static Place> + Clone {
     let (in_cluster, simulates) = (api.findings().cluster().is_some(), api.experiments().is_some());
     let there = PLACES.iter().filter(move |place| in_cluster || place.alone);
@@ -64,7 +65,7 @@ pub(super) fn mark() -> Markup {
     }
 }
 
-/// The colours that somebody chose.
+/// Returns the theme selected by the user's cookie.
 fn theme(headers: &HeaderMap) -> Option<&'static str> {
     let cookies = headers.get_all(COOKIE).iter().filter_map(|value| value.to_str().ok());
     let mut all = cookies.flat_map(|value| value.split(';')).map(str::trim);
@@ -75,7 +76,7 @@ fn theme(headers: &HeaderMap) -> Option<&'static str> {
     })
 }
 
-/// The head of each page.
+/// Renders the document head.
 fn head(title: &str, own: &Markup) -> Markup {
     html! {
         head {
@@ -89,15 +90,16 @@ fn head(title: &str, own: &Markup) -> Markup {
     }
 }
 
-/// Forms tell where they come from, which pages without a referrer hide from their own server, too.
+/// Under `no-referrer`, browsers hide a form's origin even from its own server, which would fail
+/// the same-origin check.
 const REFERRER: (HeaderName, &str) = (REFERRER_POLICY, "same-origin");
 
-/// A page without the bar, with forms.
+/// Returns a page without the navigation bar that can submit forms.
 pub(super) fn alone(title: &str, headers: &HeaderMap, body: &Markup) -> Response {
     ([REFERRER], Html(outside(title, headers, body).into_string())).into_response()
 }
 
-/// A page without the bar, as for those who are not signed in yet.
+/// Renders a page without the navigation bar, as for users that are not signed in.
 pub fn outside(title: &str, headers: &HeaderMap, body: &Markup) -> Markup {
     html! {
         (DOCTYPE)
@@ -105,7 +107,7 @@ pub fn outside(title: &str, headers: &HeaderMap, body: &Markup) -> Markup {
     }
 }
 
-/// What went wrong, as a page.
+/// Renders an error page.
 pub fn problem(status: StatusCode, detail: &str) -> Response {
     let body = html! {
         main.narrow {
@@ -118,7 +120,8 @@ pub fn problem(status: StatusCode, detail: &str) -> Response {
     (status, Html(outside("Error", &HeaderMap::new(), &body).into_string())).into_response()
 }
 
-/// Leads those who are not signed in to where they sign in, and back; other errors are pages.
+/// Redirects unauthenticated requests to the sign-in page and back, and renders other errors as
+/// pages.
 pub async fn lead(uri: Uri, request: Request, next: Next) -> Response {
     let response = next.run(request).await;
     let is_problem = response
@@ -138,7 +141,7 @@ pub async fn lead(uri: Uri, request: Request, next: Next) -> Response {
     problem(status, told["detail"].as_str().unwrap_or_default())
 }
 
-/// A page with the bar.
+/// Renders a full page with the navigation bar.
 pub(super) fn page(
     api: &Console,
     ask: &Ask,
@@ -150,7 +153,7 @@ pub(super) fn page(
 ) -> Response {
     let others = others(api, headers);
     let origins: String = others.iter().map(|(_, origin)| format!(" {origin}")).collect();
-    // As everywhere, but that it is looked whether other nodes are there.
+    // The usual CSP, extended so that the page can probe other nodes.
     let policy = format!(
         "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'{origins}; \
          img-src 'self' data:; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"
@@ -209,7 +212,7 @@ fn main(sheet: &Sheet) -> Markup {
     }
 }
 
-/// What was just done, with a way back.
+/// Renders the toast that confirms the last action, with an undo button.
 fn told(api: &Console, caller: &Caller, uri: &Uri) -> Markup {
     let address = uri.path_and_query().map_or("/", |all| all.as_str());
     let (back, token) = address.split_once("done=").unwrap_or((address, ""));
@@ -230,7 +233,7 @@ fn told(api: &Console, caller: &Caller, uri: &Uri) -> Markup {
     }
 }
 
-/// What is told when this node is gone: where the others are.
+/// Renders the hidden connection-lost banner, with links to other nodes.
 fn lost(others: &[(String, String)]) -> Markup {
     html! {
         div.lost #lost hidden role="alert" {
@@ -243,7 +246,7 @@ fn lost(others: &[(String, String)]) -> Markup {
     }
 }
 
-/// Where one searches from any page.
+/// Renders the global search dialog.
 fn find() -> Markup {
     html! {
         dialog #find closedby="any" aria-label="Search" {
@@ -257,7 +260,7 @@ fn find() -> Markup {
     }
 }
 
-/// The keys, for those who ask for them.
+/// Renders the keyboard shortcut dialog.
 fn keys<'a>(places: impl Iterator<Item = &'a Place>) -> Markup {
     html! {
         dialog #help closedby="any" aria-labelledby="help-title" {

@@ -1,21 +1,21 @@
-//! Draws the graph of a run: a row for each step, and lines for the ways between them.
+//! Renders a playbook run as a graph, with one row per step and edges between steps.
 
 use maud::{Markup, html};
 use respond::message::Vertex;
 use text::visible;
 
-/// Pixels of a row, as the style sheet has them, and between two lanes.
+/// The row height in pixels, which must match the stylesheet, followed by the lane width.
 const ROW: usize = 32;
 const LANE: usize = 24;
 
-/// The lines are beside a list that says the same in words.
+/// Renders the graph next to a list that gives the same information as text.
 pub fn graph(all: &[Vertex]) -> Markup {
     let place = |at: usize| (all[at].step.depth * LANE + LANE / 2, at * ROW + ROW / 2);
     let lanes = all.iter().map(|vertex| vertex.step.depth + 1).max().unwrap_or_default();
     let began = |at: usize| all[at].step.since.is_some();
     let ways = all.iter().enumerate().flat_map(|(at, it)| it.next.iter().map(move |to| (at, *to)));
     let mut ways: Vec<_> = ways.filter(|(_, to)| *to < all.len()).collect();
-    // Those that were taken lie on top.
+    // Draw the edges that were taken on top.
     ways.sort_by_key(|&(from, to)| began(from) && began(to));
     let status = |at: usize| if began(at) { &*all[at].step.status } else { "unreached" };
     html! {

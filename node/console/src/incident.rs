@@ -1,4 +1,4 @@
-//! One finding with the incident that it is part of: why, when, with whom, and what to do.
+//! The incident page for one finding: explanation, timeline, related entities and next steps.
 
 use super::board::Sorted;
 use super::look::{badge, clock, encoded, failed, icon, sev, when};
@@ -23,30 +23,31 @@ use text::{cut, duration, number, plural, severity_key, time, visible, visible_r
 use threat::evidence::matched_rules;
 use threat::{Example, Incident, ThreatId, Timestamp, lock};
 
-/// Findings of an incident whose verdicts are told, the gravest first.
+/// The number of an incident's findings whose verdicts are loaded, most severe first.
 const TOLD: usize = 8;
 
-/// Explanations that are remembered: those of the incidents that a team looks at.
+/// The cache size, which covers the incidents that a team has open.
 const KEPT: usize = 256;
 
-/// A finding that grows is explained anew after this time: each verdict takes a thousand scorings.
+/// The minimum time before a growing finding is explained again. Explaining one verdict takes about
+/// 1,000 model evaluations.
 const ANEW: Duration = Duration::from_secs(20);
 
-/// Steps of a timeline, and raw records, that are shown.
+/// The number of timeline steps shown, followed by the number of raw records.
 const STEPS: usize = 24;
 const RAW: usize = 4;
 
-/// Characters of a raw record.
+/// The number of characters shown of a raw record.
 const RAW_SHOWN: usize = 1_500;
 
 type Why = Result<Arc<Vec<Explained>>, String>;
 
-/// Explanations that were asked for, with when, and how many verdicts there were.
+/// Cached explanations, each with its creation time and the finding's verdict count at that time.
 #[derive(Default)]
 pub struct Reasons(Mutex<BTreeMap<ThreatId, (Duration, u64, Why)>>);
 
 impl Console {
-    /// Why a finding was reported.
+    /// Returns the explanation of a finding, from the cache if it is still current.
     async fn why(&self, record: &Record) -> Why {
         let (now, verdicts) = (self.now(), record.verdicts());
         if let Some((at, known, why)) = lock(&self.reasons.0).get(&record.id)
@@ -74,7 +75,8 @@ impl Console {
     }
 }
 
-/// The incident of a finding: of one that is closed, what is known of the same source.
+/// Returns the incident that contains a finding. For a closed finding, groups the findings of the
+/// same entity.
 fn incident_of(sorted: &Sorted, record: &Record) -> Option<Incident> {
     let holds = |one: &&Incident| one.threats.contains(&record.id);
     if let Some(incident) = sorted.incidents.iter().find(holds) {
@@ -84,7 +86,6 @@ fn incident_of(sorted: &Sorted, record: &Record) -> Option<Incident> {
     grouped(same.flat_map(|row| row.records())).into_iter().find(|one| holds(&one))
 }
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let id = ask.finding.unwrap_or(ThreatId(0));
     let (sorted, now) = (api.sorted().await, api.wall());
@@ -97,7 +98,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     };
     let mut records: Vec<&Record> =
         incident.threats.iter().filter_map(|id| sorted.record(*id)).collect();
-    // The finding that was asked for, then the others as the incident has them.
+    // The requested finding first, then the others in the incident's order.
     records.sort_by_key(|one| one.id != record.id);
     let told = records.iter().take(TOLD);
     let all: Vec<Why> = join_all(told.map(|record| api.why(record))).await;
@@ -193,7 +194,7 @@ fn why(first: Option<&Why>, incident: &Incident) -> Part {
     .into()
 }
 
-/// Who decided, in a few words.
+/// Summarizes the rules and model votes behind a verdict.
 fn decided(example: &Example) -> String {
     let threats = example.verdict.votes.iter();
     let threats =
@@ -254,7 +255,7 @@ fn rules<'a>(examples: impl Iterator<Item = &'a Example>, records: &[&Record]) -
     .into()
 }
 
-/// Steps that follow each other and tell the same.
+/// A run of consecutive examples that matched the same rule.
 struct Step<'a> {
     first: &'a Example,
     last: &'a Example,
@@ -262,7 +263,7 @@ struct Step<'a> {
     count: usize,
 }
 
-/// What was seen, in its order; what is the same again is counted.
+/// Orders examples by time and collapses repetitions.
 fn steps<'a>(examples: impl Iterator<Item = &'a Example>) -> Vec<Step<'a>> {
     let mut all: Vec<&Example> = examples.collect();
     all.sort_by(|a, b| a.time.cmp(&b.time).then_with(|| a.summary.cmp(&b.summary)));
@@ -289,7 +290,7 @@ fn timeline<'a>(
     let left_out = steps.len().saturating_sub(STEPS);
     let day = |at: Timestamp| time(at).split_once('T').map(|(day, _)| day.to_owned());
     let same = day(incident.first_seen) == day(incident.last_seen);
-    // Within a day its times are enough.
+    // Omit the date if the incident lies within one day.
     let at = |at: Timestamp| match time(at).split_once('T') {
         Some((_, time)) if same => html! { time { (time.trim_end_matches('Z')) } },
         _ => when(at, now),
@@ -348,22 +349,22 @@ fn raw<'a>(examples: impl Iterator<Item = &'a Example>, count: u64, now: Timesta
     .into()
 }
 
-/// What the findings of an incident are named by in a form.
+/// Renders the hidden form fields that identify the incident's findings.
 fn ids(records: &[&Record]) -> Markup {
     html! { @for record in records { input type="hidden" name="finding" value=(record.id); } }
 }
 
-/// Where this page is.
+/// Returns the URL of this page.
 fn here(records: &[&Record]) -> String {
     records.first().map_or_else(|| "/threats".into(), |first| format!("/threats/{}", first.id))
 }
 
-/// How many findings a button is for, if that is more than the one of this page.
+/// Returns a button's suffix with the number of findings, if there is more than one.
 fn many(records: &[&Record]) -> String {
     if records.len() > 1 { format!(" all {}", records.len()) } else { String::new() }
 }
 
-/// Where an exception for it can be added.
+/// Returns the URL of the form that adds an exception for the finding.
 fn except(records: &[&Record]) -> String {
     records.first().map_or_else(String::new, |one| format!("/exceptions?finding={}", one.id))
 }
@@ -456,7 +457,7 @@ fn label(ask: &Ask, records: &[&Record], alone: bool) -> Part {
     .into()
 }
 
-/// Other incidents that name the same hosts or accounts.
+/// Renders related entities and other incidents that involve the same hosts or accounts.
 fn related(sorted: &Sorted, incident: &Incident, records: &[&Record], now: Timestamp) -> Part {
     let names: BTreeSet<String> = records
         .iter()
@@ -503,7 +504,7 @@ fn related(sorted: &Sorted, incident: &Incident, records: &[&Record], now: Times
     .into()
 }
 
-/// The host of a target, without its port.
+/// Returns a target's host without its port.
 fn host(target: &str) -> String {
     match detection::incidents::target_host(target) {
         Some((host, _)) => host.to_string(),

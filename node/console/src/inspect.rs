@@ -1,4 +1,4 @@
-//! One actor in full: what it does, what it shows of itself, and how it failed.
+//! The actor details panel: mailbox statistics, reported state, failures and commands.
 
 use super::actors::{At, problem, short};
 use super::cluster::reason;
@@ -13,7 +13,7 @@ use serde_json::Value;
 use std::time::Duration;
 use text::{cut, number, plural, visible};
 
-/// Fields of an actor's state that are shown, and failures.
+/// The number of state fields shown, followed by the number of failures.
 const FIELDS: usize = 40;
 const FAILURES: usize = 6;
 
@@ -25,7 +25,7 @@ const fn word(strategy: Strategy) -> &'static str {
     }
 }
 
-/// The panel.
+/// Renders the panel for the actor `at`.
 pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
     let actor = at.actor;
     let (parent, name) = actor.path.rsplit_once('/').unwrap_or(("", &actor.path));
@@ -93,10 +93,10 @@ pub fn inspect(ask: &Ask, at: At<'_>, all: &[At<'_>], fresh: Markup) -> Part {
     .into()
 }
 
-/// What can be done with it, each with what will happen.
+/// Renders the available commands, each with its consequences.
 fn acts(ask: &Ask, at: At<'_>) -> Markup {
     let path = &at.actor.path;
-    // Loops take their work by themselves.
+    // Only these actors are driven by messages; the others are loops that pull their own work.
     let gets_messages = path.contains("/detection/") || path.contains("/response/");
     let is_detector = path.contains("/detectors/");
     let suspended = "It takes no new messages. They wait, and nothing is lost.";
@@ -149,7 +149,7 @@ fn acts(ask: &Ask, at: At<'_>) -> Markup {
     }
 }
 
-/// What an actor says of itself, which is JSON.
+/// Renders the JSON state that an actor reports.
 fn state(state: Option<&str>, age_ms: u64) -> Markup {
     let Some(Value::Object(fields)) = state.and_then(|state| serde_json::from_str(state).ok())
     else {

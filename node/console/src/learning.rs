@@ -1,4 +1,4 @@
-//! Learning, on the page of models: what cycles found, and what is seen of the models in use.
+//! The retraining panels of the models page: training cycles, drift and new devices.
 
 use super::look::failed;
 use super::{Ask, Part};
@@ -9,7 +9,7 @@ use models::retraining::message::Status;
 use models::retraining::words;
 use regions::roles::Resource;
 
-/// The panels; none outside of a cluster.
+/// Renders the panels. There are none in standalone mode.
 pub async fn parts(api: &Console, ask: &Ask) -> Vec<Part> {
     let Some(cluster) = api.findings().cluster() else { return Vec::new() };
     let (status, seen, new) =

@@ -1,8 +1,9 @@
-//! The web console: pages for people, over the operations that the API's handlers call.
+//! The web console: server-rendered pages on top of the same operations as the API.
 //!
-//! A page is made of parts, which are elements with an id. One function makes them for the first
-//! page and, when something has changed, for all who look at the same page ([`live`]). What people
-//! change is a form, which becomes a request to the API ([`deeds`]) and so passes its guard.
+//! A page consists of fragments, which are elements with an ID. The same function renders them for
+//! the initial response and for live updates to all viewers of that page ([`live`]). Changes are
+//! submitted as forms, which [`actions`] turns into API requests, so they pass the API's
+//! authorization and auditing.
 
 mod actors;
 mod audit;
@@ -84,22 +85,21 @@ impl Deref for Console {
     }
 }
 
-/// What somebody looks at. Who asks for the same sees the same.
+/// Everything that determines a page's content. Equal requests can share one rendering.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Ask {
     /// The path of the page's row in [`pages::PAGES`].
     page: &'static str,
     section: &'static str,
     finding: Option<ThreatId>,
-    /// What the address says after `?`.
     query: BTreeMap<String, String>,
     role: Role,
-    /// Who asks, where that matters.
+    /// The user's name, set only if the page depends on it.
     who: Option<Text>,
 }
 
 impl Ask {
-    /// What an address of the console asks for.
+    /// Parses a console URI, or returns `None` if it is not a valid page.
     fn of(uri: &Uri, caller: &Caller) -> Option<Self> {
         let (path, finding) = match uri.path().strip_prefix("/threats/") {
             Some(id) => ("/threats/{id}", Some(threats::id(id)?)),
@@ -108,25 +108,25 @@ impl Ask {
         let &pages::Page { path: page, section, .. } = pages::find(path)?;
         let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(uri);
         let mut query = query.ok()?.0;
-        // It is told once, beside the page.
+        // `done` selects a one-time toast and is not part of the page's content.
         query.remove("done");
         let is_own = page == "/me" || query.values().any(|value| value == "mine");
         let who = is_own.then(|| caller.name.clone());
         Some(Self { page, section, finding, query, role: caller.role, who })
     }
 
-    /// What the address says of something.
+    /// Returns a query parameter, or an empty string if it is absent.
     fn field(&self, name: &str) -> &str {
         self.query.get(name).map_or("", String::as_str)
     }
 
-    /// Whether who asks may change something of this kind.
+    /// Returns whether the viewer's role may modify `resource`.
     fn may(&self, resource: Resource) -> bool {
         self.role.may(Permission::Write(resource))
     }
 }
 
-/// An element with an id, which is sent anew when its text has changed.
+/// An HTML element with an ID, which is resent whenever its markup changes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Part(Arc<str>);
 
@@ -136,23 +136,22 @@ impl From<Markup> for Part {
     }
 }
 
-/// A page as it is now.
+/// A rendered page.
 struct Sheet {
-    /// What its tab says.
     title: String,
-    /// How its columns are laid out.
+    /// The CSS class that lays out the columns.
     class: &'static str,
-    /// Above its columns.
+    /// The heading above the columns.
     head: Part,
     left: Vec<Part>,
     right: Vec<Part>,
 }
 
-/// What pages look like, and what HTML cannot do by itself.
+/// The stylesheet, followed by the script for behavior that plain HTML lacks.
 const STYLE: &str = concat!(include_str!("../../report/src/look.css"), include_str!("console.css"));
 const SCRIPT: &str = include_str!("console.js");
 
-/// Addresses of both, which change with them: browsers keep what they loaded.
+/// Asset URLs include a content hash, so that browsers can cache them indefinitely.
 static STYLE_AT: LazyLock<String> = LazyLock::new(|| address("/console.css", STYLE));
 static SCRIPT_AT: LazyLock<String> = LazyLock::new(|| address("/console.js", SCRIPT));
 
@@ -160,7 +159,7 @@ fn address(path: &str, text: &str) -> String {
     format!("{path}?{}", &blake3::hash(text.as_bytes()).to_hex()[..12])
 }
 
-/// What pages load, and where people sign in.
+/// Returns the router for static assets and the sign-in page.
 fn files() -> Router<Arc<Console>> {
     let css = |uri: Uri| async move { file(&uri, "text/css", STYLE) };
     let js = |uri: Uri| async move { file(&uri, "text/javascript", SCRIPT) };
@@ -183,7 +182,7 @@ fn file(uri: &Uri, kind: &'static str, text: &'static str) -> Response {
     let headers: [(HeaderName, &str); 3] = [
         (CONTENT_TYPE, kind),
         (CACHE_CONTROL, keep),
-        // Pages of other nodes look whether this one is there.
+        // Pages served by other nodes load an asset to probe whether this node is up.
         (HeaderName::from_static("cross-origin-resource-policy"), "cross-origin"),
     ];
     (headers, text).into_response()

@@ -1,5 +1,5 @@
-//! What changes on pages, as it changes: one stream for each tab, one rendering for all who look at
-//! the same.
+//! Live page updates. Each tab has its own event stream, and all tabs that show the same page share
+//! one rendering.
 
 use super::{Ask, Part, Sheet, overview, pages};
 use crate::Console;
@@ -20,27 +20,27 @@ use threat::lock;
 use tokio::sync::{OwnedSemaphorePermit, watch};
 use tokio::time::{sleep, timeout};
 
-/// The least time between two looks at a page.
+/// The minimum time between two renderings of a page.
 const LEAST: Duration = Duration::from_millis(200);
 
-/// How often it is looked at a page of which no change is told.
+/// The interval at which a page is re-rendered without a change notification.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// After this time a quiet stream shows that it is there: pages that hear nothing for three times
-/// as long take this node for gone.
+/// The keep-alive interval. After three times this without a message, the page considers the node
+/// unreachable.
 const PING: Duration = Duration::from_secs(2);
 
 type Parts = Arc<Vec<Part>>;
 
-/// A page that somebody looks at.
+/// The latest rendering of a page that has viewers.
 struct Scene(watch::Sender<Parts>);
 
-/// All of them.
+/// All pages that have viewers.
 #[derive(Default)]
 pub struct Live(Mutex<BTreeMap<Ask, Weak<Scene>>>);
 
 impl Live {
-    /// The page that is asked for; the first who does has it rendered from then on.
+    /// Joins the viewers of a page. The first viewer starts its render loop.
     fn join(&self, api: &Arc<Console>, ask: Ask) -> Arc<Scene> {
         let mut all = lock(&self.0);
         if let Some(scene) = all.get(&ask).and_then(Weak::upgrade) {
@@ -54,14 +54,14 @@ impl Live {
     }
 }
 
-/// All that may change.
+/// Collects all fragments of a page that can change.
 fn parts(lights: Part, sheet: Sheet) -> Parts {
     let title = maud::html! { title #title { (sheet.title) " · Watchfire" } };
     let first = [title.into(), lights, sheet.head];
     Arc::new(first.into_iter().chain(sheet.left).chain(sheet.right).collect())
 }
 
-/// Renders a page for as long as somebody looks at it.
+/// Re-renders a page for as long as it has viewers.
 async fn play(api: Weak<Console>, scene: Weak<Scene>, ask: Ask) {
     let Some(mut changes) = api.upgrade().map(|api| api.board.follow()) else { return };
     loop {
@@ -77,21 +77,21 @@ async fn play(api: Weak<Console>, scene: Weak<Scene>, ask: Ask) {
             });
         }
         sleep(LEAST).await;
-        // Either way it is time to look.
+        // Render again on either a change or a timeout.
         let _told = timeout(LOOK_EVERY, changes.changed()).await.is_ok();
     }
 }
 
-/// Which page a tab shows.
+/// Identifies the page that a tab shows.
 #[derive(Deserialize)]
 pub struct Shows {
     page: String,
 }
 
-/// A tab that looks at a page.
+/// The state of one tab's stream.
 struct Tab {
     api: Arc<Console>,
-    /// It is rendered as long as somebody holds it.
+    /// Keeps the page's render loop running.
     _scene: Arc<Scene>,
     news: watch::Receiver<Parts>,
     sent: Parts,
@@ -99,7 +99,7 @@ struct Tab {
     _room: OwnedSemaphorePermit,
 }
 
-/// Follows a page: `patch` has the parts that are new.
+/// Streams updates for a page. Each `patch` event carries the fragments that changed.
 pub async fn follow(
     State(api): State<Arc<Console>>,
     Extension(caller): Extension<Caller>,
@@ -108,7 +108,7 @@ pub async fn follow(
 ) -> Response {
     let ask = page.parse::<Uri>().ok().and_then(|uri| Ask::of(&uri, &caller));
     let Some(mut ask) = ask else { return StatusCode::BAD_REQUEST.into_response() };
-    // What is chosen in a list is shown once: the list is the same for all.
+    // Drop the selected row from the key, so that all viewers of the list share one rendering.
     if ask.page == "/threats" {
         ask.query.remove("on");
     }
@@ -128,7 +128,7 @@ async fn step(mut tab: Tab) -> Option<(Result<Event, Infallible>, Tab)> {
         }
         let parts = Arc::clone(&tab.news.borrow_and_update());
         let new = parts.iter().filter(|part| !tab.sent.contains(part));
-        // Lines of their own would be told apart by it.
+        // SSE treats a carriage return as a line break.
         let text: String = new.map(|part| part.0.replace('\r', "")).collect();
         tab.sent = parts;
         if !text.is_empty() {

@@ -1,4 +1,4 @@
-//! Small things that all pages are made of: icons, severities, times, and how old something is.
+//! Small widgets shared by all pages: icons, severities, times and freshness indicators.
 
 use super::sources::Heard;
 use jiff::Timestamp as Instant;
@@ -8,36 +8,37 @@ use std::time::Duration;
 use text::{duration, severity_key, time, visible};
 use threat::{Severity, Text, Timestamp};
 
-/// The same of what seldom changes, and is asked for four times a minute.
+/// The staleness threshold for data that is polled every 15 seconds.
 const SELDOM: Duration = Duration::from_secs(40);
 
-/// Older news is told to be old: nodes are asked each second, and may take two to answer.
+/// The staleness threshold for data that is polled every second. Nodes may take two seconds to
+/// respond.
 const FRESH: Duration = Duration::from_secs(5);
 
-/// An icon of the page's own set.
+/// Renders an icon from the console's sprite.
 pub fn icon(name: &str, class: &str) -> Markup {
     html! {
         svg class={ "i " (class) } aria-hidden="true" { use href={ "#i-" (name) } {} }
     }
 }
 
-/// A yes or a no with its word for those who do not see it.
+/// Renders a yes or no icon, with text for screen readers.
 pub fn yes(is: bool) -> Markup {
     let (name, class, word) = if is { ("ok", "ok", "yes") } else { ("bad", "bad", "no") };
     html! { (icon(name, class)) span.sr { (word) } }
 }
 
-/// A severity as a word with its mark.
+/// Renders a severity with its marker.
 pub fn sev(severity: Severity) -> Markup {
     html! { span class={ "sev " (severity_key(severity)) } { (severity.name()) } }
 }
 
-/// The same in a headline.
+/// Renders a severity as a badge for headings.
 pub fn badge(severity: Severity) -> Markup {
     html! { span class={ "badge " (severity_key(severity)) } { (severity.name()) } }
 }
 
-/// How old what is shown is: a quiet dot, until it is older than it should be.
+/// Renders a freshness indicator: a plain dot, or the age once the data is stale.
 pub fn age(age: Option<Duration>) -> Markup {
     match age {
         Some(age) if age < FRESH => html! {
@@ -48,18 +49,18 @@ pub fn age(age: Option<Duration>) -> Markup {
     }
 }
 
-/// How old something is that is asked for four times a minute.
+/// Renders the freshness of data that is polled every 15 seconds.
 pub fn fresh_enough<T>(heard: &Heard<T>, now: Duration) -> Markup {
     let old = heard.value.as_ref().map(|_| now.saturating_sub(heard.at));
     age(old.map(|old| if old < SELDOM { Duration::ZERO } else { old }))
 }
 
-/// How old something heard is at `now`.
+/// Renders the freshness of data that is polled every second.
 pub fn fresh<T>(heard: &Heard<T>, now: Duration) -> Markup {
     age(heard.value.as_ref().map(|_| now.saturating_sub(heard.at)))
 }
 
-/// A length of time in whole units, so that its text seldom changes.
+/// Formats a duration in whole units, so that the text rarely changes.
 pub fn whole(length: Duration) -> String {
     match length.as_secs() {
         secs @ 0..60 => format!("{secs} s"),
@@ -68,16 +69,16 @@ pub fn whole(length: Duration) -> String {
     }
 }
 
-/// Milliseconds since something was heard, to a tenth of a second while that is little.
+/// Formats an age given in milliseconds, with tenths of a second below ten seconds.
 pub fn ago(ms: u64) -> String {
     if ms < 10_000 { format!("{:.1} s", ms as f64 / 1e3) } else { whole(Duration::from_millis(ms)) }
 }
 
-/// A time of day, with its day unless that is `now`'s. All times are UTC.
+/// Formats a UTC time, omitting the date if it is the same as that of `now`.
 pub fn clock(at: Timestamp, now: Timestamp) -> String {
     let read = |t: Timestamp| Instant::from_microsecond(t.micros()).ok();
     let whole = time(at);
-    // A log whose clock begins at nothing.
+    // Logs with relative timestamps have no calendar date.
     let Some((at, now)) = read(at).zip(read(now)).filter(|_| !whole.starts_with(['+', '-'])) else {
         return whole;
     };
@@ -90,13 +91,13 @@ pub fn clock(at: Timestamp, now: Timestamp) -> String {
     }
 }
 
-/// The same with its whole text on demand.
+/// Renders a short time, with the full timestamp as a tooltip.
 pub fn when(at: Timestamp, now: Timestamp) -> Markup {
     let whole = time(at);
     html! { time datetime=(whole) title=(whole) { (clock(at, now)) } }
 }
 
-/// Who works on something; what is grave and nobody's stands out.
+/// Renders an assignee. Unassigned findings of high severity are highlighted.
 pub fn owner(who: Option<&Text>, severity: Severity) -> Markup {
     match who {
         Some(who) => html! { (visible(who)) },
@@ -105,20 +106,20 @@ pub fn owner(who: Option<&Text>, severity: Severity) -> Markup {
     }
 }
 
-/// What stands in a panel where nothing else does.
+/// Renders the placeholder for an empty panel.
 pub fn empty(mark: &str, class: &str, what: &str, more: &Markup) -> Markup {
     html! {
         div.empty { (icon(mark, class)) b { (what) } p { (more) } }
     }
 }
 
-/// Why a panel has nothing to show.
+/// Renders the placeholder for a panel whose data could not be loaded.
 pub fn failed(why: Option<&str>) -> Markup {
     let why = why.unwrap_or("No node has answered yet.");
     empty("bad", "bad", "This could not be read", &html! { (why) })
 }
 
-/// A bar of `part` of its full length, with a mark where its limit is.
+/// Renders a bar filled to the fraction `part`, with an optional threshold mark.
 pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
     let at = |part: f64| format!("{:.1}", part.clamp(0.0, 1.0) * 100.0);
     html! {
@@ -130,7 +131,7 @@ pub fn bar(part: f64, limit: Option<f64>, class: &str) -> Markup {
     }
 }
 
-/// The span of time that lanes of one list show.
+/// The time axis shared by the activity lanes of one list.
 #[derive(Clone, Copy, Debug)]
 pub struct Lanes {
     from: Timestamp,
@@ -138,12 +139,12 @@ pub struct Lanes {
     now: Timestamp,
 }
 
-/// Hours that lanes show: the least that hold all, and no more than a week.
+/// The possible axis lengths in hours. The shortest one that fits is used, up to a week.
 const HOURS: [f64; 5] = [6.0, 12.0, 24.0, 72.0, 168.0];
 
 impl Lanes {
-    /// Lanes for all that was seen between these, at `now`. Of a log that ended long ago they show
-    /// its end.
+    /// Creates an axis that covers `spans`. It ends at `now`, or at the last activity if that was
+    /// long ago.
     pub fn over(seen: impl Iterator<Item = (Timestamp, Timestamp)>, now: Timestamp) -> Self {
         let ends = seen.fold(None, |ends: Option<(Timestamp, Timestamp)>, (first, last)| {
             Some(ends.map_or((first, last), |(a, b)| (a.min(first), b.max(last))))
@@ -156,13 +157,13 @@ impl Lanes {
         Self { from, to, now }
     }
 
-    /// What stands above them.
+    /// Renders the axis labels.
     pub fn axis(&self) -> Markup {
         let end = if self.to >= self.now { "now".into() } else { clock(self.to, self.now) };
         html! { span.axis { span { (clock(self.from, self.now)) } span { (end) } } }
     }
 
-    /// A lane with what happened in it.
+    /// Renders one lane with its spans of activity.
     pub fn lane(&self, spans: impl Iterator<Item = (Timestamp, Timestamp)>) -> Markup {
         let length = self.to.since(self.from).max(1.0);
         let x = |at: Timestamp| (at.since(self.from) / length * 100.0).clamp(0.0, 100.0);
@@ -170,10 +171,10 @@ impl Lanes {
         for (first, last) in spans {
             let (from, to) = ends.unwrap_or((first, last));
             ends = Some((first.min(from), last.max(to)));
-            // What was over before is at no place of it.
+            // Skip spans that ended before the axis starts.
             if last >= self.from {
                 let (a, b) = (x(first).min(99.0), x(last));
-                // Thousands of the same moment are drawn once.
+                // The set merges identical shapes, of which there can be thousands.
                 drawn.insert(format!("M{a:.1} 2h{:.1}v6H{a:.1}z", (b - a).max(1.0)));
             }
         }
@@ -190,7 +191,7 @@ impl Lanes {
     }
 }
 
-/// A part of an address, as text.
+/// Percent-encodes a URL component.
 pub fn encoded(text: &str) -> String {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.~".contains(&b);
     let one = |b: u8| if plain(b) { char::from(b).to_string() } else { format!("%{b:02X}") };

@@ -1,33 +1,32 @@
-//! Regions as boxes, with an arrow for each direction in which news travel.
+//! The region connectivity diagram: a box per region and an arrow per link direction.
 
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 use std::f64::consts::PI;
 
-/// The frame of the picture, and of a box.
+/// The size of the diagram, followed by the size of a box.
 const WIDTH: f64 = 400.0;
 const HEIGHT: f64 = 212.0;
 const BOX: (f64, f64) = (112.0, 48.0);
 
-/// More regions than this are told by the table alone.
+/// With more regions than this, only the table is shown.
 pub const MOST: usize = 8;
 
-/// A region.
+/// A region in the diagram.
 pub struct Place<'a> {
-    /// Its name.
     pub name: &'a str,
-    /// What stands below it.
+    /// The caption below the name.
     pub note: String,
-    /// Whether something is wrong there.
+    /// Whether the region is unhealthy.
     pub bad: bool,
 }
 
-/// Whether news from one region reach another: by names, from and to.
+/// Whether each directed link is up, keyed by (from, to) region.
 pub type Hears<'a> = BTreeMap<(&'a str, &'a str), bool>;
 
-/// Where the middle of a box is, of so many.
+/// Returns the center of box `index` out of `count`.
 fn middle(at: usize, of: usize) -> (f64, f64) {
-    // Two are side by side, and a third is below them.
+    // Two boxes go side by side, and a third goes below them.
     const FEW: [(f64, f64); 3] = [(86.0, 34.0), (314.0, 34.0), (200.0, 174.0)];
     match of {
         1 => (WIDTH / 2.0, HEIGHT / 2.0),
@@ -41,12 +40,13 @@ fn middle(at: usize, of: usize) -> (f64, f64) {
     }
 }
 
-/// A line from one box to another, a little to its own side.
+/// Returns the endpoints of an arrow between two boxes, offset sideways so that the two directions
+/// do not overlap.
 fn line(from: (f64, f64), to: (f64, f64)) -> [(f64, f64); 2] {
     let (dx, dy) = (to.0 - from.0, to.1 - from.1);
     let length = dx.hypot(dy).max(1.0);
     let (ux, uy) = (dx / length, dy / length);
-    // How far the border of a box is from its middle in this direction.
+    // The distance from a box's center to its border in this direction.
     let border =
         ((BOX.0 / 2.0 + 5.0) / ux.abs().max(1e-6)).min((BOX.1 / 2.0 + 5.0) / uy.abs().max(1e-6));
     let aside = (-uy * 7.0, ux * 7.0);
@@ -56,7 +56,7 @@ fn line(from: (f64, f64), to: (f64, f64)) -> [(f64, f64); 2] {
     ]
 }
 
-/// The picture.
+/// Renders the diagram.
 pub fn map(places: &[Place<'_>], hears: &Hears<'_>) -> Markup {
     let at = |n: usize| middle(n, places.len());
     let cut: Vec<String> = hears

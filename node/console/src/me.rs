@@ -1,4 +1,4 @@
-//! What people see and change of themselves.
+//! The account page: the user's role, password and session.
 
 use super::{Ask, Part, Sheet};
 use crate::Console;
@@ -6,7 +6,6 @@ use api::is_marked;
 use maud::html;
 use regions::roles::Resource;
 
-/// The page.
 pub async fn page(_: &Console, ask: &Ask) -> Sheet {
     let name = ask.who.clone().unwrap_or_default();
     let writes: Vec<String> =
@@ -55,13 +54,13 @@ pub async fn page(_: &Console, ask: &Ask) -> Sheet {
         title: "You".into(),
         class: "incident",
         head: Part::from(head),
-        // The password of who came through the issuer is the issuer's.
+        // OIDC users have no local password.
         left: if is_marked(&name) { Vec::new() } else { vec![password.into()] },
         right: vec![more.into()],
     }
 }
 
-/// What can be changed, for people.
+/// Returns the display name of a resource.
 const fn word(resource: Resource) -> &'static str {
     match resource {
         Resource::Events => "logs",

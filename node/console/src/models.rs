@@ -1,5 +1,5 @@
-//! Bundles of models: how far each has come, what was measured, who uses which, and steps with
-//! their plan.
+//! The models page: each bundle's rollout stage and evidence, the bundle that each node uses, and
+//! rollout steps with their plans.
 
 use super::cluster::reason;
 use super::look::{bar, empty, failed, fresh};
@@ -15,7 +15,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 use text::{cut, number, plural, visible};
 
-/// The stages that a bundle goes through, as steps name them, and their titles.
+/// The rollout stages in order, as (name, title).
 const STAGES: [(&str, &str); 4] = [
     ("registered", "Registered"),
     ("shadow", "Shadow"),
@@ -25,7 +25,6 @@ const STAGES: [(&str, &str); 4] = [
 
 type Heard = super::sources::Heard<Rollouts>;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (heard, now) = (api.rollouts().await, api.now());
     let Some(all) = &heard.value else {
@@ -101,7 +100,7 @@ fn bundles(all: &Rollouts, chosen: Option<u64>, heard: &Heard, now: Duration) ->
 }
 
 fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
-    // The last step of each kind: a bundle may go back and come again.
+    // Keep the last step of each kind, since a bundle can be rolled back and promoted again.
     let done: BTreeMap<&str, &str> = bundle.steps.iter().map(|(s, e)| (&**s, &**e)).collect();
     let reached = STAGES.iter().rposition(|(stage, _)| done.keys().any(|s| s.starts_with(stage)));
     let here = STAGES.iter().position(|(stage, _)| *stage == bundle.stage);
@@ -136,7 +135,7 @@ fn rung(version: u64, bundle: &BundleView, is_chosen: bool) -> Markup {
     }
 }
 
-/// What all nodes measured of a bundle beside what it replaces.
+/// Sums all nodes' comparisons of a bundle with the one it would replace.
 fn pairs(version: u64, all: &Rollouts) -> Pairs {
     let mut sum = Pairs::default();
     let nodes = all.nodes.values().flatten();
@@ -191,7 +190,7 @@ fn evidence(version: u64, all: &Rollouts, heard: &Heard, now: Duration) -> Part 
     .into()
 }
 
-/// What each node uses.
+/// Renders the bundle that each node uses.
 fn uses(all: &Rollouts, heard: &Heard, now: Duration) -> Part {
     let mut regions: BTreeMap<&str, Vec<&Standing>> = BTreeMap::new();
     for standing in all.nodes.values().flatten() {
@@ -232,7 +231,7 @@ fn uses(all: &Rollouts, heard: &Heard, now: Duration) -> Part {
     .into()
 }
 
-/// Steps that a bundle may take now, each with its value, its name and what it is for the API.
+/// Returns the steps available to a bundle, as (form value, label, step).
 fn next(bundle: &BundleView, all: &Rollouts) -> Vec<(&'static str, String, BundleStep)> {
     let smallest = || {
         let mut regions: BTreeMap<&str, usize> = BTreeMap::new();

@@ -1,4 +1,4 @@
-//! What needs a person: one list, the most urgent first, whatever kind it is.
+//! The attention queue: everything that needs a user's action, most urgent first.
 
 use super::board::Sorted;
 use super::overview::{link, since};
@@ -11,30 +11,28 @@ use std::sync::Arc;
 use text::{list, plural, visible};
 use threat::{Incident, Severity, Timestamp};
 
-/// Something that somebody has to look at.
+/// An entry in the attention queue.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Need {
-    /// Stays the same while it is needed.
+    /// A DOM ID that is stable for as long as the item exists.
     pub id: String,
-    /// Its shape.
     pub icon: &'static str,
-    /// Its colour.
+    /// The CSS class of the icon.
     pub class: &'static str,
-    /// What it is, in a few words.
     pub title: String,
-    /// What is behind it.
+    /// The details below the title.
     pub text: String,
-    /// For how long.
+    /// The time that the item has been waiting.
     pub due: String,
-    /// Since when.
+    /// The start time, as text.
     pub since: String,
-    /// Where something can be done about it.
+    /// The page on which to act.
     pub link: String,
-    /// What is done there.
+    /// The label of the link.
     pub verb: &'static str,
 }
 
-/// All of it.
+/// Collects all items that need attention.
 pub fn needs(
     sorted: &Result<Arc<Sorted>, Error>,
     survey: &Heard<Survey>,
@@ -59,7 +57,7 @@ pub fn needs(
     all
 }
 
-/// Regions that do not do what they should, and nodes that do not answer.
+/// Returns items for unhealthy regions and unreachable nodes.
 fn of_regions(survey: &Survey, now: Timestamp) -> Vec<Need> {
     let mut all = Vec::new();
     for (name, region) in &survey.regions.regions {
@@ -107,16 +105,17 @@ fn of_regions(survey: &Survey, now: Timestamp) -> Vec<Need> {
             verb: "Review plan",
         });
     }
-    // The worst first.
+    // Most severe first.
     all.sort_by_key(|need| need.icon != "bad");
     all
 }
 
-/// Incidents that nobody has taken.
+/// Returns an item for unassigned incidents of at least medium severity.
 fn unassigned(sorted: &Sorted, now: Timestamp, alone: bool) -> Option<Need> {
     let is_taken = |incident: &&Incident| {
         let records = incident.threats.iter().filter_map(|id| sorted.record(*id));
-        // What came since somebody took the rest is nobody's yet.
+        // A finding that arrived after the others were assigned makes the incident unassigned
+        // again.
         let mut grave = records.filter(|record| record.gravity() >= Severity::Medium);
         grave.all(|r| assignee(r).is_some() || label_of(r).is_some())
     };
@@ -140,7 +139,7 @@ fn unassigned(sorted: &Sorted, now: Timestamp, alone: bool) -> Option<Need> {
         }
     }
     let text = format!("{}.", kinds.join(" · "));
-    // Of a single run nobody is given anything: it is done when all have a label.
+    // Standalone mode has no assignees: an incident is done once all its findings are labelled.
     let (state, link) = match alone {
         true => ("have no label", "/threats"),
         false => ("are unassigned", "/threats?view=nobody"),
@@ -149,7 +148,7 @@ fn unassigned(sorted: &Sorted, now: Timestamp, alone: bool) -> Option<Need> {
     Some(Need { title, text, link: link.into(), verb: "Triage", ..common })
 }
 
-/// What will hurt nodes before long, each warning once.
+/// Returns one item per distinct node health warning.
 fn warnings(health: &Answers<HealthView>) -> Vec<Need> {
     let mut by: BTreeMap<&String, Vec<String>> = BTreeMap::new();
     for (name, view) in health {
@@ -170,7 +169,7 @@ fn warnings(health: &Answers<HealthView>) -> Vec<Need> {
     by.into_iter().enumerate().map(need).collect()
 }
 
-/// Actors that are down and stay so.
+/// Returns an item for actors that are down.
 fn down(nodes: &[NodeActors]) -> Option<Need> {
     let all = nodes.iter().flat_map(|node| {
         let actors = node.actors.iter().flatten().filter(|actor| actor.status == Status::Down);

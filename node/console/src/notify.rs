@@ -1,4 +1,4 @@
-//! Who is told of findings, how it is with each, and what was sent of late.
+//! The notifications page: channels, their status and recent deliveries.
 
 use super::look::{empty, failed, icon};
 use super::{Ask, Part, Sheet};
@@ -12,16 +12,14 @@ use std::collections::BTreeMap;
 use text::{plural, visible};
 use threat::Severity;
 
-/// Messages that are shown.
 const SHOWN: usize = 50;
 
-/// Kinds of targets that need nothing but an address or a key. The others are added by command.
+/// The channel types that need only a URL or a key. Others are added with the CLI.
 const KINDS: [(&str, &str); 3] =
     [("slack", "Slack"), ("teams", "Microsoft Teams"), ("pagerduty", "PagerDuty")];
 
 type Missing = BTreeMap<String, String>;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (targets, messages) = match api.findings().cluster() {
         Some(cluster) => tokio::join!(cluster.targets(), cluster.messages()),
@@ -51,7 +49,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     }
 }
 
-/// Why nothing is sent to a target now.
+/// Returns the error that currently prevents delivery to a channel.
 fn problem(target: &View) -> Option<&str> {
     target.status.as_ref()?.problem.as_deref()
 }

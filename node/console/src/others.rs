@@ -1,13 +1,13 @@
-//! Where the consoles of the other nodes are, for when this one is gone.
+//! Locates the consoles of other nodes, for failover when this one becomes unreachable.
 
 use crate::Console;
 use admin::api_config::Settings;
 use axum::http::header::{HOST, HeaderMap};
 
-/// The other nodes and the origins of their pages, as who looks at this page would reach them.
+/// Returns the other nodes' names and console origins, as reachable from the viewer's browser.
 ///
-/// Nodes that answer their own machine alone have their pages on ports that follow from those where
-/// they listen; others are taken to have them on the same port as this one.
+/// Without TLS, only loopback nodes are reachable, on the default API port derived from their peer
+/// port. With TLS, all nodes are assumed to use the same port as this one.
 pub fn others(api: &Console, headers: &HeaderMap) -> Vec<(String, String)> {
     let Some(here) = headers.get(HOST).and_then(|host| host.to_str().ok()) else {
         return Vec::new();
@@ -16,7 +16,7 @@ pub fn others(api: &Console, headers: &HeaderMap) -> Vec<(String, String)> {
         Some((name, port)) if !port.ends_with(']') => (name, port),
         _ => (here, if api.is_secure() { "443" } else { "80" }),
     };
-    // It becomes a part of the policy of the page.
+    // The host ends up in the page's CSP, so reject anything unusual.
     let is_plain = |c: char| c.is_ascii_alphanumeric() || "-.[]:".contains(c);
     if !here.chars().all(is_plain) {
         return Vec::new();

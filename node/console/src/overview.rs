@@ -1,4 +1,4 @@
-//! The first page: what needs a person, and how all is.
+//! The overview page: items that need attention, open incidents and overall health.
 
 use super::board::Sorted;
 use super::look::{Lanes, clock, empty, failed, fresh, icon, sev, whole, yes};
@@ -20,19 +20,17 @@ use std::time::Duration;
 use text::{number, plural, visible};
 use threat::{Incident, Timestamp};
 
-/// Seconds after which it is told since when something is, not for how long.
+/// Beyond this age in seconds, the start time is shown instead of the duration.
 const LONG: f64 = 2.0 * 24.0 * 3_600.0;
 
-/// Incidents on a page.
 const INCIDENTS: usize = 20;
 
-/// Changes that are listed.
+/// The number of recent changes listed.
 const CHANGES: usize = 6;
 
-/// Hours of events that are drawn, and of their forecast.
+/// The size of the event rate chart.
 const HOURS: Frame = Frame { past: 24, next: 8, height: 110.0 };
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (sorted, survey, actors, health, outlooks) =
         tokio::join!(api.sorted(), api.survey(), api.actors(), api.health(), api.outlooks());
@@ -87,7 +85,7 @@ fn head(needs: &[Need], sorted: &Result<Arc<Sorted>, Error>, survey: &Heard<Surv
     .into()
 }
 
-/// How detection is, in a sentence.
+/// Summarizes the detection status in one sentence.
 fn summary(regions: &RegionsStatus) -> Markup {
     let resting: Vec<&str> =
         regions.regions.iter().filter(|(_, r)| !r.serving).map(|(name, _)| &**name).collect();
@@ -97,7 +95,7 @@ fn summary(regions: &RegionsStatus) -> Markup {
     }
 }
 
-/// Names of the regions that are not as they should be.
+/// Returns the comma-separated names of the regions that fail `is_healthy`.
 fn lacking(regions: &RegionsStatus, is: impl Fn(&admin::RegionStatus) -> bool) -> String {
     let all = regions.regions.iter().filter(|(_, region)| !is(region));
     all.map(|(name, _)| &**name).collect::<Vec<_>>().join(", ")
@@ -128,7 +126,7 @@ fn health_lights(regions: &RegionsStatus) -> Markup {
     }
 }
 
-/// The two lights in the bar on top.
+/// Renders the serving and durable indicators of the navigation bar.
 pub async fn lights(api: &Console) -> Part {
     let survey = api.survey().await;
     let (serving, durable) = match &survey.value {
@@ -242,7 +240,7 @@ fn table(ask: &Ask, sorted: &Sorted, now: Timestamp, alone: bool) -> Markup {
     }
 }
 
-/// Where an incident is told in full: at the gravest of its findings.
+/// Returns an incident's URL, which is that of its most severe finding.
 pub fn link(incident: &Incident) -> String {
     incident.threats.first().map_or_else(|| "/threats".into(), |id| format!("/threats/{id}"))
 }
@@ -269,7 +267,7 @@ fn row(sorted: &Sorted, incident: &Incident, lanes: &Lanes, alone: bool) -> Mark
     }
 }
 
-/// The forecast of all events.
+/// Returns the forecast of total event volume.
 fn load(outlooks: &Heard<Forecasts>) -> Option<&Outlook> {
     let all = outlooks.value.as_ref()?.outlooks.iter();
     all.into_iter().find(|outlook| outlook.subject.measure == Measure::Events(None))
@@ -314,7 +312,7 @@ fn events(
     .into()
 }
 
-/// Nodes as squares: full while they answer.
+/// Renders a square per node, filled if the node is reachable.
 fn squares(region: &admin::RegionStatus) -> Markup {
     let width = region.nodes.len() * 11;
     let well = region.nodes.values().filter(|node| node.reachable).count();
@@ -364,7 +362,7 @@ fn regions(survey: &Heard<Survey>, rates: &BTreeMap<String, Rate>, now: Duration
     .into()
 }
 
-/// What people changed last.
+/// Renders the latest audit entries.
 fn recent(api: &Console, now: Timestamp) -> Part {
     let last = api.agreement.read(|log| {
         let (_, entries) = log.audit().after(log.audit().count().saturating_sub(CHANGES as u64));
@@ -395,11 +393,11 @@ fn recent(api: &Console, now: Timestamp) -> Part {
     .into()
 }
 
-/// A length of time with what it is since.
+/// Returns the time elapsed since `from` and the start time, as text.
 pub fn since(from: Timestamp, now: Timestamp) -> (String, String) {
     let (secs, clock) = (now.since(from).max(0.0), clock(from, now));
     if secs > LONG {
-        // A log of other days tells nothing of how long somebody has waited.
+        // An old log's timestamps do not reflect how long the item has been waiting.
         return (clock, String::new());
     }
     (whole(Duration::from_secs_f64(secs)), format!("since {clock}"))

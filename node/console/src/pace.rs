@@ -1,4 +1,4 @@
-//! How many events nodes judge in a second, by how their counts grow.
+//! Per-node event rates, derived from the growth of the nodes' counters.
 
 use super::sources::Heard;
 use admin::actor_admin::message::{NodeActors, judged};
@@ -7,13 +7,13 @@ use std::sync::Mutex;
 use std::time::Duration;
 use threat::lock;
 
-/// Time over which events are averaged.
+/// The averaging window for the event rate.
 const EVENTS_OVER: Duration = Duration::from_secs(8);
 
-/// Time over which flagged events are: they are rarer.
+/// The averaging window for flagged events, which are rarer.
 const FLAGGED_OVER: Duration = Duration::from_secs(60);
 
-/// What a node had counted at some time.
+/// A node's counters at one point in time.
 #[derive(Clone, Copy, Debug)]
 struct Count {
     at: Duration,
@@ -21,27 +21,28 @@ struct Count {
     flagged: u64,
 }
 
-/// Time of which the pace is remembered.
+/// The length of the retained rate history.
 const RECENT: Duration = Duration::from_secs(900);
 
-/// What nodes had counted of late, and what all of them did in a second.
+/// Recent counter samples per node, and the history of the cluster-wide rate.
 #[derive(Default)]
 pub struct Pace {
     counts: Mutex<BTreeMap<String, VecDeque<Count>>>,
     recent: Mutex<VecDeque<(Duration, f64)>>,
 }
 
-/// What a node does.
+/// A node's throughput.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rate {
-    /// Events in a second.
+    /// Events per second.
     pub events: f64,
-    /// Events that were judged to be threats, in a minute.
+    /// Events classified as malicious, per minute.
     pub flagged: f64,
 }
 
 impl Pace {
-    /// What each node does, by name, now that this was heard. Nothing of one that was heard once.
+    /// Records a poll of the actors and returns each node's rate by name. Nodes with only one
+    /// sample are omitted.
     pub fn rates(&self, heard: &Heard<Vec<NodeActors>>) -> BTreeMap<String, Rate> {
         let mut all = lock(&self.counts);
         for node in heard.value.iter().flat_map(|nodes| nodes.iter()) {
@@ -49,7 +50,7 @@ impl Pace {
             let counts = all.entry(node.node.clone()).or_default();
             match counts.back() {
                 Some(last) if last.at == heard.at => continue,
-                // It has been started again, and counts anew.
+                // The node has restarted and its counters were reset.
                 Some(last) if last.events > count.events => counts.clear(),
                 _ => {}
             }
@@ -71,7 +72,8 @@ impl Pace {
         rates
     }
 
-    /// Events in a second since somebody looks, each with its age in seconds.
+    /// Returns the rate history as (age in seconds, events per second). It only covers the time
+    /// that the console has been in use.
     pub fn recent(&self, now: Duration) -> Vec<(f64, f64)> {
         let age = |at: &Duration| now.saturating_sub(*at).as_secs_f64();
         lock(&self.recent).iter().map(|(at, events)| (age(at), *events)).collect()

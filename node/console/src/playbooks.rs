@@ -1,4 +1,4 @@
-//! Response playbooks that the cluster agrees on, with their versions.
+//! The playbooks page: published response playbooks and their versions.
 
 use super::cluster::reason;
 use super::look::{empty, failed, fresh};
@@ -13,7 +13,6 @@ use text::{plural, visible};
 
 type Heard = super::sources::Heard<Rollouts>;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (heard, now) = (api.rollouts().await, api.now());
     let list = match &heard.value {

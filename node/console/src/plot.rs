@@ -1,4 +1,4 @@
-//! Hours that were counted, and those that come, as a picture.
+//! SVG charts of hourly counts and their forecasts.
 
 use super::look::clock;
 use forecast::windows::Window;
@@ -8,24 +8,23 @@ use report::forecasts::short;
 use std::fmt::Write as _;
 use threat::Timestamp;
 
-/// The frame of a plot. It is stretched to the room that it gets.
+/// The width of the view box. The chart is stretched to fit its container.
 const WIDTH: f64 = 720.0;
 
-/// Days that an axis names at most.
+/// The number of labels on the time axis.
 const NAMED: usize = 5;
 
-/// How much of it is shown.
+/// The time range and height of a chart.
 #[derive(Clone, Copy, Debug)]
 pub struct Frame {
-    /// Hours that were.
+    /// Hours of history.
     pub past: usize,
-    /// Hours that come.
+    /// Hours of forecast.
     pub next: usize,
-    /// Its height.
     pub height: f64,
 }
 
-/// Where values are in a plot.
+/// Maps values to chart coordinates.
 struct Scale {
     steps: usize,
     top: f64,
@@ -50,7 +49,7 @@ impl Scale {
         text
     }
 
-    /// The room between lower and upper bounds.
+    /// Returns the polygon between the lower and upper bounds.
     fn band(&self, from: usize, low: &[f64], high: &[f64]) -> String {
         let mut text = self.points(from, high);
         for (at, value) in low.iter().enumerate().rev() {
@@ -60,8 +59,7 @@ impl Scale {
     }
 }
 
-/// What was seen and what is expected, with the bands of the forecast and, where they are given,
-/// critical windows.
+/// Renders history and forecast, with prediction intervals and any critical windows.
 pub fn hours(outlook: &Outlook, frame: Frame, critical: &[Window], now: Timestamp) -> Markup {
     let values = outlook.series.values();
     let seen = &values[values.len().saturating_sub(frame.past)..];
@@ -74,10 +72,10 @@ pub fn hours(outlook: &Outlook, frame: Frame, critical: &[Window], now: Timestam
     let scale = Scale { steps: seen.len() + next, top: most * 1.08, height: frame.height };
     let first = values.len() - seen.len();
     let time = |at: usize| outlook.series.time(first).plus_secs(at as f64 * 3_600.0);
-    // A low picture is a narrow one.
+    // Low charts are also narrow, so they get fewer labels.
     let named = if frame.height < 100.0 { 3 } else { NAMED };
     let places = (0..named).map(|n| n * scale.steps.saturating_sub(1) / (named - 1));
-    // A forecast begins where the last value is.
+    // The forecast starts at the last observed value.
     let now_at = seen.len().saturating_sub(1);
     let label = format!(
         "{} an hour, at most {}; {}",
@@ -114,7 +112,7 @@ pub fn hours(outlook: &Outlook, frame: Frame, critical: &[Window], now: Timestam
     }
 }
 
-/// Events in a second over the last minutes, by their age in seconds.
+/// Renders the recent event rate from (age in seconds, events per second) samples.
 pub fn recent(all: &[(f64, f64)], height: f64) -> Markup {
     let most = all.iter().map(|(_, value)| *value).fold(1.0, f64::max);
     let oldest = all.iter().map(|(age, _)| *age).fold(60.0, f64::max);
@@ -137,12 +135,12 @@ pub fn recent(all: &[(f64, f64)], height: f64) -> Markup {
     }
 }
 
-/// Lines at the bottom, in the middle and on top.
+/// Returns the path of the bottom, middle and top grid lines.
 fn grid(height: f64) -> String {
     format!("M0 {height}H{WIDTH}M0 {:.1}H{WIDTH}M0 4H{WIDTH}", height / 2.0)
 }
 
-/// What lies between the lines of such a picture.
+/// Renders the chart's legend.
 pub fn key(forecast: Option<&Forecast>) -> Markup {
     html! {
         ul.key {

@@ -1,4 +1,4 @@
-//! Why something was reported: votes, rules, and what set an event apart from what is usual.
+//! Renders the explanation of a verdict: model votes, matched rules and distinguishing features.
 
 use super::look::{bar, sev};
 use detection::counterfactual::{Change, Value};
@@ -9,19 +9,19 @@ use report::words::{absence, abstention};
 use text::{cut, number, value, visible};
 use threat::{Ballot, Contribution, Example, RuleHit, Vote};
 
-/// Features that are shown; later ones hardly move a score.
+/// Features beyond this many hardly affect a score.
 const FEATURES: usize = 8;
 
-/// Rules that are told in full, the gravest first.
+/// The number of rules shown expanded, most severe first.
 const RULES: usize = 3;
 
-/// Characters of a value from a log.
+/// The number of characters shown of a value from a log.
 const SHOWN: usize = 120;
 
-/// The room that a value and its usual range are drawn in.
+/// The width of the chart that shows a value against its baseline.
 const WIDTH: f32 = 104.0;
 
-/// A feature in words.
+/// Returns a feature's display name.
 fn name(feature: &str) -> String {
     let words = column(feature).unwrap_or(feature);
     let mut letters = words.chars();
@@ -29,7 +29,7 @@ fn name(feature: &str) -> String {
     visible(&(first + letters.as_str()))
 }
 
-/// How rare something is among benign events: its tail in words.
+/// Formats a tail value as a rarity among benign events, such as "1 in 1,000".
 fn rare(tail: f32) -> String {
     let one_in = 10f64.powf(f64::from(tail).clamp(0.0, 15.0));
     let digits = 10f64.powf((one_in.log10().floor() - 1.0).max(0.0));
@@ -39,7 +39,7 @@ fn rare(tail: f32) -> String {
     }
 }
 
-/// Who voted for what.
+/// Renders each model's vote.
 pub fn votes(example: &Example) -> Markup {
     let tail = |vote: &Vote| match vote.ballot {
         Ballot::Voted { tail, .. } if tail.is_finite() => tail,
@@ -72,7 +72,7 @@ pub fn votes(example: &Example) -> Markup {
     }
 }
 
-/// The rules that matched, with what they matched on; the gravest first.
+/// Renders the matched rules and their matching fields, most severe first.
 pub fn rules(hits: &[RuleHit]) -> Markup {
     let mut all: Vec<&RuleHit> = hits.iter().collect();
     all.sort_by_key(|hit| std::cmp::Reverse(hit.severity));
@@ -88,7 +88,7 @@ pub fn rules(hits: &[RuleHit]) -> Markup {
 }
 
 fn hit(hit: &RuleHit) -> Markup {
-    // The version of all rules tells nothing of this event.
+    // The rule set's version is irrelevant to this event.
     let fields = hit.fields.iter().filter(|(field, _)| field != "rule_set");
     html! {
         li {
@@ -100,7 +100,7 @@ fn hit(hit: &RuleHit) -> Markup {
     }
 }
 
-/// What was seen against what is usual, in words.
+/// Describes a feature's baseline.
 fn usual(c: &Contribution) -> String {
     match c.baseline {
         Some([low, middle, high]) if low < high => {
@@ -115,12 +115,13 @@ fn seen(c: &Contribution) -> String {
     c.value.map_or_else(|| visible(&cut(&c.observed, SHOWN)), value)
 }
 
-/// Amounts span many magnitudes: their order is compared.
+/// Returns a signed logarithm, since values span many orders of magnitude.
 fn log(v: f32) -> f32 {
     v.signum() * v.abs().ln_1p()
 }
 
-/// A value in its usual range: a band from the 5th to the 95th percentile, with the median.
+/// Renders a value against its baseline: a band from the 5th to the 95th percentile, with the
+/// median.
 fn range(c: &Contribution) -> Markup {
     let Some((seen, base)) = c.value.zip(c.baseline) else { return html! {} };
     if !seen.is_finite() || base.iter().any(|b| !b.is_finite()) {
@@ -142,7 +143,7 @@ fn range(c: &Contribution) -> Markup {
     }
 }
 
-/// What set an event apart, the most important first.
+/// Renders the features that distinguish an event, most important first.
 pub fn features(all: &[Contribution]) -> Markup {
     html! {
         @if !all.is_empty() {
@@ -166,7 +167,7 @@ pub fn features(all: &[Contribution]) -> Markup {
     }
 }
 
-/// The reason that says most to a person: a number far outside of what is usual.
+/// Renders the most convincing reason: the top feature whose value lies outside its baseline.
 pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
     let outside = |c: &&Contribution| {
         let (value, [low, _, high]) = c.value.zip(c.baseline)?;
@@ -180,7 +181,7 @@ pub fn main_reason(all: &[Contribution]) -> Option<Markup> {
     })
 }
 
-/// What would have made it benign, and how the models decided, for those who want to know.
+/// Renders the counterfactual, each model's decision path and the nearest benign events.
 pub fn deeper(explained: &Explained) -> Markup {
     let Models::Decided { dossier, .. } = &explained.models else {
         let why = match &explained.models {

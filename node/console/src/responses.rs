@@ -1,4 +1,5 @@
-//! Runs of playbooks: what they wait for, what they did, and which one to begin for a finding.
+//! The responses page: playbook runs with their pending approvals and actions, and recommendations
+//! for a finding.
 
 use super::cluster::reason;
 use super::graph::graph;
@@ -11,10 +12,9 @@ use regions::roles::Resource;
 use respond::message::{Asked, Brief, Detail, Proposal, Word};
 use text::{plural, visible};
 
-/// Runs that are shown with their steps: those that are under way, and the latest that ended.
+/// The number of runs shown with their steps: active ones first, then the latest finished.
 const SHOWN: usize = 20;
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let cluster = api.findings().cluster();
     let runs = match cluster {
@@ -26,7 +26,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
         let is_open = matches!(&*run.status, "waiting" | "running");
         if is_open { open.push(run) } else { over.push(run) }
     }
-    // A link names one run.
+    // The URL may select a single run.
     let named = ask.field("run");
     let all = open.iter().chain(&over).filter(|run| named.is_empty() || run.id == named);
     let older: Vec<&Brief> = all.clone().skip(SHOWN).copied().collect();
@@ -98,7 +98,7 @@ fn list(ask: &Ask, error: Option<&String>, details: &[Detail], older: &[&Brief])
     }
 }
 
-/// The page of one run.
+/// Returns the URL of one run.
 fn link(run: &str) -> String {
     format!("/responses?run={run}")
 }
@@ -160,7 +160,7 @@ fn asked(ask: &Ask, run: &str, question: &Asked) -> Markup {
     }
 }
 
-/// Which playbook to run for a finding, beside it, after the `runs` that there were for its entity.
+/// Renders the playbooks recommended for a finding, below the earlier `runs` for its entity.
 pub fn proposals(ask: &Ask, finding: &str, all: &[Proposal], runs: &[Brief]) -> Part {
     let may = ask.may(Resource::Approvals);
     let (fits, others): (Vec<&Proposal>, Vec<&Proposal>) = all.iter().partition(|one| one.fits);

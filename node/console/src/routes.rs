@@ -59,7 +59,7 @@ impl Frontend for Console {
     }
 }
 
-/// Takes a form.
+/// Handles a console form submission.
 async fn act(
     State(api): State<Arc<Console>>,
     Extension(routes): Extension<Routes>,

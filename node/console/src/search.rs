@@ -1,5 +1,5 @@
-//! One search over all that has a place in the console: pages, findings, nodes, actors, models and
-//! playbooks, and what can be done with regions.
+//! Global search over pages, findings, nodes, actors, model bundles, playbooks and region
+//! operations.
 
 use super::actors::short;
 use super::board::Sorted;
@@ -11,11 +11,11 @@ use maud::html;
 use regions::orders::Order;
 use text::{number, plural, visible};
 
-/// Results of one kind, and in all: more are found where they are listed.
+/// The result limit per kind, followed by the overall limit. The individual pages list the rest.
 const OF_A_KIND: usize = 6;
 const ALL: usize = 24;
 
-/// A place that was found.
+/// A search result.
 struct Found {
     icon: &'static str,
     name: String,
@@ -29,18 +29,17 @@ impl Found {
     }
 }
 
-/// What somebody typed.
+/// The lowercased words of a query.
 struct Words(Vec<String>);
 
 impl Words {
-    /// Whether a text has all of them.
+    /// Returns whether `text` contains every term.
     fn are_in(&self, text: &str) -> bool {
         let text = text.to_lowercase();
         self.0.iter().all(|word| text.contains(word))
     }
 }
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let typed = ask.field("q").trim();
     let words = Words(typed.to_lowercase().split_whitespace().map(str::to_owned).collect());
@@ -59,7 +58,7 @@ pub async fn page(api: &Console, ask: &Ask) -> Sheet {
         let all = nodes.flat_map(|node| node.actors.iter().flatten().map(move |one| (node, one)));
         let named = all.filter(|(node, actor)| {
             let path = short(&actor.path);
-            // Who names a node alone has found it already.
+            // A query that names only a node should not list all its actors.
             words.0.iter().any(|word| path.contains(&**word))
                 && words.are_in(&format!("{} {path}", node.node))
         });
@@ -110,7 +109,7 @@ fn pages(api: &Console, words: &Words) -> Vec<Found> {
     named.map(|(icon, name, path)| Found::new(icon, name, "page", path.to_owned())).collect()
 }
 
-/// Findings by whom they are about, and by rules and targets.
+/// Searches findings by ID, entity, class, rule and target.
 fn findings(sorted: &Sorted, words: &Words, typed: &str) -> Vec<Found> {
     let by_id = typed.parse().ok().and_then(|id| sorted.record(id));
     if let Some(record) = by_id {
@@ -142,7 +141,7 @@ fn findings(sorted: &Sorted, words: &Words, typed: &str) -> Vec<Found> {
     found
 }
 
-/// Nodes, and regions with what can be ordered for them.
+/// Searches nodes, regions and region operations.
 fn nodes(survey: &admin::Survey, words: &Words) -> Vec<Found> {
     let regions = &survey.regions.regions;
     let mut found = Vec::new();
@@ -170,7 +169,7 @@ fn nodes(survey: &admin::Survey, words: &Words) -> Vec<Found> {
     found
 }
 
-/// Bundles of models and playbooks.
+/// Searches model bundles and playbooks.
 fn documents(known: &models::rollout::message::Standing, words: &Words) -> Vec<Found> {
     let bundles = known.bundles.iter().rev().map(|(version, bundle)| {
         let link = format!("/models?bundle={version}");

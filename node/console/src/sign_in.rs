@@ -1,4 +1,4 @@
-//! Where people sign in, and what they see of themselves.
+//! The sign-in page.
 
 use super::frame::{alone, mark};
 use super::look::encoded;
@@ -11,7 +11,7 @@ use maud::html;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// An address of this console that somebody is led back to; nothing else is one.
+/// Returns `to` if it is a path on this origin and `/` otherwise, which prevents open redirects.
 pub fn within(to: Option<&String>) -> &str {
     to.map(String::as_str)
         .filter(|to| {
@@ -20,7 +20,7 @@ pub fn within(to: Option<&String>) -> &str {
         .unwrap_or("/")
 }
 
-/// The page, where the company's issuer sends browsers back to, too.
+/// Serves the sign-in page, which is also the OIDC redirect URI.
 pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap) -> Response {
     let query = axum::extract::Query::<BTreeMap<String, String>>::try_from_uri(&uri);
     let query = query.map(|query| query.0).unwrap_or_default();
@@ -28,8 +28,7 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     if let (Some(code), Some(state)) = (query.get("code"), query.get("state")) {
         return back(to, code, state, &headers);
     }
-    // Anybody can make a link here: of its text, only what looks like a word of the issuer is
-    // shown.
+    // An attacker can craft this URL, so show `error` only if it looks like an OAuth error code.
     let is_word = |why: &&String| why.chars().all(|c| c.is_ascii_lowercase() || c == '_');
     let why = query.get("error").map(|why| {
         let why = Some(why).filter(is_word).map_or("for a reason of its own", String::as_str);
@@ -38,7 +37,7 @@ pub async fn page(State(api): State<Arc<Console>>, uri: Uri, headers: HeaderMap)
     form(&api, to, why.as_deref(), &headers)
 }
 
-/// The same after somebody was not let in.
+/// Returns the sign-in page with an error message.
 pub fn refused(
     api: &Console,
     to: &str,
@@ -49,7 +48,8 @@ pub fn refused(
     (status, form(api, to, Some(why), headers)).into_response()
 }
 
-/// The issuer knows who it is. The cookie of the try is sent from a page of ours alone.
+/// Returns a page that posts the OIDC code. The `SameSite` login cookie is only sent with a request
+/// from one of our own pages.
 fn back(to: &str, code: &str, state: &str, headers: &HeaderMap) -> Response {
     let body = html! {
         main.narrow {
@@ -99,7 +99,7 @@ fn form(api: &Console, to: &str, why: Option<&str>, headers: &HeaderMap) -> Resp
     alone("Sign in", headers, &body)
 }
 
-/// Where one signs in to come back to an address.
+/// Returns the sign-in URL that redirects to `to` afterwards.
 pub fn path(to: &str) -> String {
     format!("/sign-in?to={}", encoded(to))
 }

@@ -1,4 +1,5 @@
-//! What pages show of a cluster, asked for once however many look.
+//! Caches of cluster state for the console, so that nodes are polled once regardless of the number
+//! of viewers.
 
 use crate::Console;
 use admin::actor_admin::message::{HealthView, NodeActors};
@@ -10,20 +11,20 @@ use std::time::Duration;
 use threat::lock;
 use tokio::sync::Mutex as Turn;
 
-/// How often nodes are asked while somebody looks.
+/// The maximum age of fast-changing data.
 const OFTEN: Duration = Duration::from_millis(900);
 
-/// How often what seldom changes is asked for.
+/// The maximum age of slow-changing data.
 const SELDOM: Duration = Duration::from_secs(15);
 
-/// What was last heard of something.
+/// The latest result of a poll.
 #[derive(Debug)]
 pub struct Heard<T> {
-    /// It; nothing before there was an answer.
+    /// The last value fetched, or `None` before the first success.
     pub value: Option<Arc<T>>,
-    /// When it was heard, by the steady clock.
+    /// The monotonic time at which `value` was fetched.
     pub at: Duration,
-    /// Why nothing newer is known.
+    /// The error of the latest poll, if it failed.
     pub error: Option<String>,
 }
 
@@ -39,10 +40,10 @@ impl<T> Default for Heard<T> {
     }
 }
 
-/// Something that is asked for.
+/// A cached value that is refreshed on demand.
 struct Source<T> {
     heard: Mutex<(Option<Duration>, Heard<T>)>,
-    /// One asks at a time.
+    /// Allows only one refresh at a time.
     turn: Turn<()>,
 }
 
@@ -53,8 +54,8 @@ impl<T> Default for Source<T> {
 }
 
 impl<T> Source<T> {
-    /// What is known, which is asked for anew when it is older than `every`. While somebody else
-    /// asks, what was known before is good enough.
+    /// Returns the cached value, refreshing it if it is older than `max_age`. While another task
+    /// refreshes it, returns the stale value if there is one.
     async fn get(
         &self,
         api: &Console,
@@ -88,7 +89,7 @@ impl<T> Source<T> {
     }
 }
 
-/// All that is asked for.
+/// All cluster state that the console polls.
 #[derive(Default)]
 pub struct Sources {
     survey: Source<Survey>,
@@ -99,31 +100,31 @@ pub struct Sources {
 }
 
 impl Console {
-    /// Regions, workloads and nodes.
+    /// Returns the state of regions, workloads and nodes.
     pub(super) async fn survey(&self) -> Heard<Survey> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         self.sources.survey.get(self, OFTEN, cluster.survey()).await
     }
 
-    /// The actors of all nodes with what they say of themselves.
+    /// Returns the actors of all nodes, with their reported state.
     pub(super) async fn actors(&self) -> Heard<Vec<NodeActors>> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         self.sources.actors.get(self, OFTEN, cluster.actors(None, true)).await
     }
 
-    /// What will hurt nodes.
+    /// Returns the nodes' health warnings.
     pub(super) async fn health(&self) -> Heard<Answers<HealthView>> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         self.sources.health.get(self, SELDOM, cluster.health()).await
     }
 
-    /// Bundles of models, and who uses which.
+    /// Returns the model bundles and their use by each node.
     pub(super) async fn rollouts(&self) -> Heard<Rollouts> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         self.sources.rollouts.get(self, OFTEN, cluster.rollouts()).await
     }
 
-    /// What comes next, over all regions.
+    /// Returns the forecasts for all regions combined.
     pub(super) async fn outlooks(&self) -> Heard<Forecasts> {
         let Some(cluster) = self.findings().cluster() else { return Heard::default() };
         let ask = async { cluster.node(None).await?.forecasts(&Wanted::default()).await };

@@ -1,5 +1,5 @@
-//! What happened in some days, for those who do not look every day: to be read, printed or kept as
-//! PDF by the browser.
+//! The summary page: a report over a day, week or month for occasional readers, suitable for
+//! printing or saving as PDF.
 
 use super::board::Sorted;
 use super::look::{badge, failed, when};
@@ -15,15 +15,15 @@ use std::collections::BTreeMap;
 use text::{number, plural, visible};
 use threat::{Classification, Timestamp};
 
-/// Lengths that can be chosen, in days.
+/// The selectable periods in days, followed by the default.
 const DAYS: [(u16, &str); 3] = [(1, "Day"), (7, "Week"), (30, "Month")];
 const USUAL: u16 = 7;
 
-/// Incidents and sources that are named: what fits on two pages.
+/// The numbers of incidents and entities listed, chosen to fit on two printed pages.
 const INCIDENTS: usize = 12;
 const SOURCES: usize = 8;
 
-/// What was found within some time.
+/// The findings last seen within a period.
 #[derive(Default)]
 struct Found<'a>(Vec<&'a Record>);
 
@@ -33,7 +33,7 @@ impl<'a> Found<'a> {
         Self(all.filter(|record| record.last_seen >= from && record.last_seen < to).collect())
     }
 
-    /// How many there are of each kind.
+    /// Counts the findings per class.
     fn kinds(&self) -> BTreeMap<&'static str, u64> {
         let mut kinds = BTreeMap::new();
         self.0.iter().for_each(|record| *kinds.entry(record.class.title()).or_default() += 1);
@@ -45,7 +45,6 @@ impl<'a> Found<'a> {
     }
 }
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let days = ask.field("days").parse().ok();
     let days = days.filter(|days| DAYS.iter().any(|(one, _)| one == days)).unwrap_or(USUAL);

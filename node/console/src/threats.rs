@@ -1,4 +1,4 @@
-//! The findings: a list to filter, with what can be done with one or many of them.
+//! The findings page: a filterable list with single and bulk triage.
 
 use super::board::{Row, Sorted};
 use super::look::{Lanes, badge, clock, empty, encoded, failed, icon, owner, sev};
@@ -12,28 +12,28 @@ use std::time::Duration;
 use text::{list, number, plural, severity_key, span, visible};
 use threat::{Classification, Severity, Text, ThreatId, Timestamp};
 
-/// Rows of a page: more than a person reads, and few enough to be sent whenever one changes.
+/// More rows than a user reads, but few enough to resend whenever one changes.
 const ROWS: usize = 100;
 
-/// Targets and rules that are named of a finding.
+/// The number of targets and rules listed for a finding.
 const NAMED: usize = 4;
 
-/// Whose findings, and of which state.
+/// The views of the list, as (query value, label).
 const VIEWS: [(&str, &str); 4] =
     [("open", "Open"), ("mine", "Mine"), ("nobody", "Unassigned"), ("closed", "Closed")];
 
-/// What is asked for.
+/// The view and filters selected in the URL.
 struct Filter<'a> {
     view: &'a str,
     words: Vec<String>,
     severity: Option<Severity>,
     who: Option<&'a Text>,
-    /// Without a cluster there is no work to be shared: a finding is done once it has a label.
+    /// Standalone mode has no assignees or status: a finding is done once it is labelled.
     alone: bool,
 }
 
 impl Filter<'_> {
-    /// Whether a row is in a view.
+    /// Returns whether a row belongs to `view`.
     fn views(&self, view: &str, row: &Row) -> bool {
         let is_open = row.is_open() && !(self.alone && row.label().is_some());
         match view {
@@ -44,7 +44,8 @@ impl Filter<'_> {
         }
     }
 
-    /// Whether a row has all words that somebody typed: anywhere, or where they say.
+    /// Returns whether a row matches all search terms. A `field:` prefix limits a term to that
+    /// field.
     fn reads(&self, row: &Row) -> bool {
         let has = |text: &str, word: &str| text.to_lowercase().contains(word);
         self.words.iter().all(|word| {
@@ -63,14 +64,14 @@ impl Filter<'_> {
                 "severity" => level(row.severity()) == text,
                 "technique" => first.technique.as_ref().is_some_and(|t| has(t, text)),
                 "" => entity() || class() || any(|r| &r.rules) || any(|r| &r.targets),
-                // An address of IPv6 has colons, too.
+                // Not a known prefix: IPv6 addresses contain colons too.
                 _ => first.entity.with_text(|entity| has(entity, word)),
             }
         })
     }
 }
 
-/// The same address with something else in it.
+/// Returns this page's URL with one parameter replaced, and with paging and selection reset.
 fn with(ask: &Ask, name: &str, value: &str) -> String {
     let others = ask.query.iter().filter(|(n, _)| *n != name && !matches!(&***n, "from" | "on"));
     let mut all: Vec<String> =
@@ -81,7 +82,6 @@ fn with(ask: &Ask, name: &str, value: &str) -> String {
     if all.is_empty() { "/threats".into() } else { format!("/threats?{}", all.join("&")) }
 }
 
-/// The page.
 pub async fn page(api: &Console, ask: &Ask) -> Sheet {
     let (sorted, now) = (api.sorted().await, api.wall());
     let alone = api.findings().cluster().is_none();
@@ -148,7 +148,7 @@ fn head(ask: &Ask, filter: &Filter<'_>, read: &[&Row], viewed: &[&Row]) -> Part 
                         a.chip aria-current=[current]
                             href=(with(ask, "view", if *view == "open" { "" } else { view })) {
                             (if filter.alone && *view == "closed" { "Labelled" } else { name })
-                            // What is one's own is known to one alone.
+                            // Only a per-user rendering knows the count for "Mine".
                             @if *view != "mine" || filter.who.is_some() { " " i {
                                 (number(count(view))) } }
                         }
@@ -299,7 +299,7 @@ fn line(
     }
 }
 
-/// What somebody said it is.
+/// Returns the display name of a classification.
 pub fn word(label: Classification) -> &'static str {
     match label {
         Classification::TruePositive => "True positive",
@@ -307,7 +307,7 @@ pub fn word(label: Classification) -> &'static str {
     }
 }
 
-/// What can be done with findings: each as a value of `say`, its name and its key.
+/// Returns the available triage actions, as (form value, label, shortcut key).
 pub fn deeds(
     alone: bool,
     is_closed: bool,
@@ -338,12 +338,12 @@ fn bulk(ask: &Ask, alone: bool) -> Markup {
     }
 }
 
-/// Why buttons are off.
+/// Renders the hint that explains disabled buttons.
 pub fn not_allowed(ask: &Ask) -> Markup {
     html! { span.soft { "Your role " (ask.role) " may look; an analyst may change this." } }
 }
 
-/// Returns the links between the pages of the list at `base`, which shows `rows` of `all`.
+/// Renders the pagination links for the list at `base`, which shows `rows` of `all` entries.
 pub fn pages(base: &str, from: usize, rows: usize, all: usize) -> Markup {
     let sign = if base.contains('?') { '&' } else { '?' };
     let to = |from: usize| format!("{base}{sign}from={from}");
@@ -363,7 +363,7 @@ pub fn pages(base: &str, from: usize, rows: usize, all: usize) -> Markup {
     }
 }
 
-/// Some of what was sighted, in a line.
+/// Formats the first few distinct values as a list.
 fn some<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
     let mut names: Vec<String> = all.map(|one| visible(one)).collect();
     names.sort();
@@ -376,7 +376,7 @@ fn some<'a>(all: impl Iterator<Item = &'a Text>) -> Option<String> {
     (!names.is_empty()).then(|| list(&names))
 }
 
-/// The reading pane: what is known of the chosen row at a glance.
+/// Renders the preview pane for the selected row.
 fn pane(ask: &Ask, chosen: Option<&Row>, now: Timestamp, alone: bool) -> Part {
     let Some(row) = chosen else { return html! { div #peek {} }.into() };
     let (first, (from, to)) = (row.first(), row.seen());
@@ -424,7 +424,7 @@ fn pane(ask: &Ask, chosen: Option<&Row>, now: Timestamp, alone: bool) -> Part {
     .into()
 }
 
-/// The id in an address.
+/// Parses a full finding ID from a URL.
 pub fn id(text: &str) -> Option<ThreatId> {
     (text.len() == 32).then(|| text.parse().ok()).flatten()
 }

@@ -15,7 +15,7 @@ use std::time::Duration;
 use text::{list, number, plural, visible};
 use threat::lock;
 
-/// How long a warning stays after the last rejection.
+/// The time a warning persists after the last rejection.
 const WARNING_TIME: Duration = Duration::from_secs(3_600);
 
 /// Sources with their own counters: all API keys, and as many listeners, streams and operators.

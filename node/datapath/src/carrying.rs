@@ -1,9 +1,9 @@
-//! What an owner remembers of entities, on its way to this node's disk and to the nodes that would
-//! go on with it: one in each of the owner's region, the home and the failover region of the
-//! workload.
+//! Persists an owner's entity state locally and replicates it to the nodes that could take over:
+//! one each in the owner's region and in the workload's home and failover regions.
 //!
-//! A holder says with each answer where the workload stands there, and is sent what it lacks. So
-//! a message that is lost costs freshness alone, and a node that is new, or was away, gets all.
+//! A replica reports its checkpoint version in every response and is sent the entries it lacks. A
+//! lost message therefore costs only freshness, and a new or returning node receives the full
+//! state.
 
 use super::checkpoints::{Checkpoints, Mark};
 use super::fetching::ask;
@@ -25,77 +25,71 @@ use threat::entropy::mix64;
 use tokio::sync::{Mutex, mpsc, oneshot};
 use tokio::task::JoinSet;
 
-/// What changed since the last time.
+/// The entity state that changed since the previous checkpoint.
 #[derive(Debug)]
 pub struct Taken {
-    /// What each shard says.
+    /// Each shard's pending reply.
     pub shards: Vec<oneshot::Receiver<Vec<Piece>>>,
-    /// What changed around them.
+    /// Changes to the cross-shard state.
     pub around: Vec<Piece>,
-    /// The workloads that were owned, with the epoch.
+    /// The epoch of each owned workload.
     pub owned: BTreeMap<u32, u64>,
-    /// The last job that is in it.
+    /// The last job included.
     pub job: u64,
-    /// When it was taken.
+    /// The capture time.
     pub at: Duration,
 }
 
-/// What was taken, in order. It outlives whoever carries it, since what changed is said once.
+/// Captured deltas, in order. The queue outlives service restarts because each change is reported
+/// only once.
 #[derive(Debug)]
 struct Queue {
     taken: mpsc::Receiver<Taken>,
-    /// The next one, with what its shards have said so far.
+    /// The next delta, with the shard replies received so far.
     next: Option<(Taken, Vec<Vec<Piece>>)>,
 }
 
 impl Queue {
-    /// Gives the next one once its shards have said all and its jobs are `recorded`. Who is ended
-    /// before leaves it here.
+    /// Returns the next delta once all shards have replied and its jobs are durable. Cancel safe.
     async fn next(&mut self, keeper: &Keeper) -> Option<(Taken, Vec<Vec<Piece>>)> {
         if self.next.is_none() {
             self.next = Some((self.taken.recv().await?, Vec::new()));
         }
         let (taken, said) = self.next.as_mut()?;
         while let Some(shard) = taken.shards.get_mut(said.len()) {
-            // A shard that ended ends the node.
+            // A failed shard stops the node, so a missing reply does not matter.
             said.push(shard.await.unwrap_or_default());
         }
-        // Before that, a node that ends would be sent these events again and count them twice.
+        // Otherwise a crash here would replay these events and count them twice.
         keeper.recorded(taken.job).await;
         self.next.take()
     }
 }
 
-/// Keeps and sends checkpoints.
+/// Persists and replicates entity checkpoints.
 #[derive(Clone)]
 pub struct Carrying {
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// The cluster.
     pub view: Arc<dyn ClusterView>,
-    /// Knows what has a verdict.
     pub keeper: Arc<Keeper>,
-    /// This node's disk.
     pub checkpoints: Arc<Checkpoints>,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
 
-/// The newest checkpoint of a workload.
+/// The latest local checkpoint of a workload.
 #[derive(Clone, Debug)]
 struct Ours {
     workload: u32,
     mark: Mark,
-    /// What changed since the one before.
+    /// The entries changed since the previous checkpoint.
     states: Arc<Vec<EntityState>>,
 }
 
-/// Where workloads stand at other nodes, by workload and node.
+/// The checkpoint version of each replica, by workload and node.
 type Standing = BTreeMap<(u32, u64), Mark>;
 
 impl Carrying {
-    /// Keeps and sends what comes out of this queue, however often it has to begin anew. When the
-    /// store fails, the node has to end.
+    /// Returns a restartable service that consumes `deltas`. A store failure is fatal to the node.
     pub fn service(self, taken: mpsc::Receiver<Taken>) -> Service {
         let queue = Arc::new(Mutex::new(Queue { taken, next: None }));
         Service::new("checkpoints", move |_| {
@@ -103,19 +97,19 @@ impl Carrying {
             Box::pin(async move {
                 let done = this.run(&mut *queue.lock().await).await;
                 done.map_err(|error| Fatal(error.to_string()))?;
-                // Nothing more can come: the node ends for another reason.
+                // The queue only closes when the node is already shutting down.
                 std::future::pending().await
             })
         })
     }
 
-    /// Keeps and sends what is taken until nothing more comes.
+    /// Persists and replicates deltas until the queue closes.
     async fn run(self, queue: &mut Queue) -> Result<(), store::Error> {
         let mut standing = Standing::new();
         let mut confirmed: BTreeMap<u32, Duration> = BTreeMap::new();
         while let Some((taken, said)) = queue.next(&self.keeper).await {
             let (at, owned) = (taken.at, taken.owned.clone());
-            // What has begun to be kept is, whatever becomes of this run.
+            // A write that has started completes even if this task is cancelled.
             let kept = self.keep(owned, self.by_workload(taken, said)).await?;
             confirmed.retain(|workload, _| kept.iter().any(|ours| ours.workload == *workload));
             for (workload, node, mark) in self.send(&kept, &standing).await {
@@ -131,7 +125,7 @@ impl Carrying {
         Ok(())
     }
 
-    /// What changed, by the workload of its entities.
+    /// Groups the changed entries by workload.
     fn by_workload(&self, taken: Taken, said: Vec<Vec<Piece>>) -> BTreeMap<u32, Vec<EntityState>> {
         let shards = self.view.shards();
         let of_shard: Vec<Option<u32>> =
@@ -164,7 +158,8 @@ impl Carrying {
         all
     }
 
-    /// Keeps it here. Gives the newest checkpoint of each workload that is still owned.
+    /// Persists the changes locally. Returns the latest checkpoint of each workload that is still
+    /// owned.
     async fn keep(
         &self,
         owned: BTreeMap<u32, u64>,
@@ -186,8 +181,8 @@ impl Carrying {
         })
     }
 
-    /// Who would go on with a workload: by a rule that spreads workloads over a region's nodes and
-    /// stays with the same one.
+    /// Returns the replicas of a workload. Rendezvous hashing spreads workloads over a region's
+    /// nodes and keeps the choice stable.
     fn holders(&self, workload: u32) -> Vec<Peer> {
         let mut regions = BTreeSet::from([self.view.region()]);
         if let Some((home, failover)) = self.view.regions_of(workload) {
@@ -202,7 +197,7 @@ impl Carrying {
         holders
     }
 
-    /// Sends each holder what it lacks, all holders at a time. Gives where workloads stand there.
+    /// Updates all replicas concurrently and returns their checkpoint versions.
     async fn send(&self, kept: &[Ours], standing: &Standing) -> Vec<(u32, u64, Mark)> {
         let mut by_peer: BTreeMap<u64, (Peer, Vec<Ours>)> = BTreeMap::new();
         for ours in kept {
@@ -232,7 +227,7 @@ impl Carrying {
     }
 }
 
-/// A node that is sent checkpoints, one message at a time.
+/// A client that sends checkpoints to one replica, one message at a time.
 struct Holder {
     fabric: Arc<Fabric>,
     checkpoints: Arc<Checkpoints>,
@@ -248,7 +243,7 @@ impl Holder {
                     self.checkpoints.raise(ours.workload, mark);
                     stands.push((ours.workload, self.peer.node, mark));
                 }
-                // It is asked again the next time, with what it lacks by then.
+                // The next round retries with everything the replica lacks by then.
                 Err(reason) => {
                     let (node, workload) = (self.peer.node, ours.workload);
                     tracing::debug!("node {node} does not take workload {workload}: {reason}");
@@ -259,10 +254,10 @@ impl Holder {
         stands
     }
 
-    /// Brings a workload to where it stands here, in two tries: the first may find out that more is
-    /// missing there than was thought.
+    /// Brings the replica up to date in at most two attempts. The first may reveal that it is
+    /// further behind than expected.
     async fn bring(&self, ours: &Ours, known: Option<Mark>) -> Result<Mark, String> {
-        // Of one that is not known it is asked, by a message in which nothing changed.
+        // An unknown replica is probed with an empty delta.
         let mut mark = self.parts(ours, known.unwrap_or(ours.mark)).await?;
         if mark < ours.mark {
             mark = self.parts(ours, mark).await?;
@@ -270,7 +265,7 @@ impl Holder {
         Ok(mark)
     }
 
-    /// Sends what changed since a mark.
+    /// Sends the entries changed after `since`.
     async fn parts(&self, ours: &Ours, since: Mark) -> Result<Mark, String> {
         let (epoch, sequence) = ours.mark;
         let after = if since.0 == epoch { since.1.min(sequence) } else { 0 };
@@ -309,7 +304,7 @@ impl Holder {
     }
 }
 
-/// How many of these go into one part; at least one.
+/// Returns how many of `states` fit into one checkpoint part: at least one, unless there are none.
 pub fn fitting(states: &[EntityState]) -> usize {
     let mut bytes = 0;
     let fits = |state: &&EntityState| {

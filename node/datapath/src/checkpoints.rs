@@ -1,14 +1,14 @@
-//! What is remembered of entities, on this node's disk: of workloads that it owns, and of those
-//! whose owners send it checkpoints, so that it can go on with them.
+//! Local storage of entity state, both for workloads that this node owns and for those it
+//! replicates.
 //!
-//! A checkpoint of a workload is numbered within the epoch of its owner, and holds what changed
-//! since the one before. Where a workload stands here is its mark: the last checkpoint that is here
-//! whole. One that does not follow the mark is refused, and its sender, which is told the mark,
-//! sends all that is missing; the newest state of each entry stays in whatever order parts come. An
-//! older epoch writes nothing: its owner has been replaced.
+//! Checkpoints are numbered within their owner's epoch, and each holds the changes since the
+//! previous one. A workload's version is its last complete local checkpoint. A checkpoint that
+//! leaves a gap is rejected, and the sender uses the returned version to resend the missing
+//! entries. The newest state of each entry wins regardless of arrival order. The epoch is a fencing
+//! token: writes from an older one are ignored.
 //!
-//! Nothing here is synced by itself, since losing it costs freshness alone. It goes to the disk
-//! with the next verdicts.
+//! Nothing here is fsynced, because a loss costs only freshness. The data becomes durable with the
+//! next verdict commit.
 
 use super::limits::{COMMIT_STATES, PART_STATE_BYTES, STATES};
 use super::message::Checkpoint;
@@ -19,13 +19,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::{Commit, EntityState, Error, Store};
 use tokio::task::JoinError;
 
-/// What the mark of a workload is kept under.
+/// The key prefix of a workload's checkpoint version.
 const NAME: &str = "entities/";
 
-/// Epoch and number of a checkpoint; a greater one is newer.
+/// The epoch and sequence number of a checkpoint. Greater is newer.
 pub type Mark = (u64, u64);
 
-/// The state of entities by workload.
+/// Stores entity state by workload.
 pub struct Checkpoints {
     store: Arc<Store>,
     threads: Threads,
@@ -37,15 +37,15 @@ pub struct Checkpoints {
 #[derive(Clone, Copy, Default)]
 struct Known {
     mark: Mark,
-    /// Entries written since the workload's were counted.
+    /// Entries written since the workload was last pruned.
     written: usize,
 }
 
 impl Checkpoints {
-    /// Goes on with what the store has.
+    /// Loads the checkpoint versions from `store`.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn open(store: Arc<Store>, threads: Threads, losses: Losses) -> Result<Self, Error> {
         let mut known = BTreeMap::new();
         let view = store.view()?;
@@ -61,10 +61,10 @@ impl Checkpoints {
         Ok(Self { store, threads, losses, known: Mutex::new(known) })
     }
 
-    /// Does something that waits for the disk, beside other tasks.
+    /// Runs `work` on the blocking thread pool.
     ///
     /// # Errors
-    /// When it panicked.
+    /// Fails if `work` panics.
     pub async fn aside<T: Send + 'static>(
         self: &Arc<Self>,
         work: impl FnOnce(&Self) -> T + Send + 'static,
@@ -74,34 +74,36 @@ impl Checkpoints {
     }
 
     fn known(&self) -> MutexGuard<'_, BTreeMap<u32, Known>> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.known.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Where all workloads stand.
+    /// Returns the checkpoint version of every workload.
     pub fn marks(&self) -> BTreeMap<u32, Mark> {
         self.known().iter().map(|(workload, known)| (*workload, known.mark)).collect()
     }
 
-    /// A part of what is here of a workload, after an entry by kind and key.
+    /// Returns one page of a workload's state, starting after the entry with the given kind and
+    /// key.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn part(&self, workload: u32, after: Option<(u8, u64)>) -> Result<Checkpoint, Error> {
-        // Before the state is read, which is this new then, or newer.
+        // Read the version first, so that the state is at least as new.
         let (epoch, sequence) = self.known().get(&workload).copied().unwrap_or_default().mark;
         let view = self.store.view()?;
         let (states, last) = view.entities(workload, after, PART_STATE_BYTES)?;
         Ok(Checkpoint { workload, epoch, after: 0, sequence, last, states })
     }
 
-    /// Begins to own a workload: from now on nothing of an older epoch is taken. What is here is
-    /// the first checkpoint of the epoch, so that holders get it although nothing has changed.
-    /// Gives what this process does not have in memory, the oldest first: all state, or that of
-    /// epochs after `since`, the last one under which it owned the workload.
+    /// Takes ownership of a workload and fences off older epochs. The local state becomes the
+    /// epoch's first checkpoint, so replicas receive it even though nothing changed.
+    ///
+    /// Returns the state that this process lacks in memory, oldest first: all of it, or that of
+    /// epochs after `since`, the last epoch in which the process owned the workload.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn claim(
         &self,
         workload: u32,
@@ -126,11 +128,11 @@ impl Checkpoints {
         Ok(states)
     }
 
-    /// Keeps what changed of a workload that this node owns, as its next checkpoint. `None` when
-    /// another epoch has begun.
+    /// Stores changes to an owned workload as its next checkpoint. Returns `None` if the epoch has
+    /// changed.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn keep(
         &self,
         workload: u32,
@@ -152,8 +154,8 @@ impl Checkpoints {
         Ok(Some(mark))
     }
 
-    /// A holder has a later checkpoint of this epoch than this node, whose disk forgot its own: the
-    /// next one gets a number after it.
+    /// Advances the sequence number to that of a replica in the same epoch. A replica can be ahead
+    /// if this node lost unsynced checkpoints.
     pub fn raise(&self, workload: u32, told: Mark) {
         if let Some(known) = self.known().get_mut(&workload)
             && known.mark.0 == told.0
@@ -162,11 +164,11 @@ impl Checkpoints {
         }
     }
 
-    /// Takes a part of another node's checkpoint, unless something is missing before it or a later
-    /// epoch has begun. Says where the workload stands then.
+    /// Applies part of another node's checkpoint, unless it leaves a gap or its epoch is stale.
+    /// Returns the resulting version.
     ///
     /// # Errors
-    /// When the store fails, or a state is over its limit.
+    /// Fails if the store fails or an entry exceeds its size limit.
     pub fn hold(&self, part: &Checkpoint) -> Result<Mark, Error> {
         let mut all = self.known();
         let known = all.entry(part.workload).or_default();
@@ -181,11 +183,11 @@ impl Checkpoints {
         Ok(known.mark)
     }
 
-    /// What a holder lacks that has the checkpoints of this epoch up to `after`; all state when
-    /// that is 0.
+    /// Returns the entries changed after checkpoint `after` of `epoch`, or all entries if `after`
+    /// is 0.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn after(&self, workload: u32, epoch: u64, after: u64) -> Result<Vec<EntityState>, Error> {
         let mut states = Vec::new();
         self.store.view()?.each_entity(workload, |state| {
@@ -203,8 +205,8 @@ impl Checkpoints {
         mark: Mark,
         states: &[EntityState],
     ) -> Result<(), Error> {
-        // In parts: verdicts wait for the same file. The mark comes last; before it, what is
-        // written is newer than it says, which is no harm.
+        // Commit in chunks, because verdicts wait for the same file. The version is written last;
+        // until then the data is newer than its version, which is harmless.
         let ours = |state: &&EntityState| state.workload == workload;
         let mut parts = states.chunks(COMMIT_STATES).peekable();
         while let Some(part) = parts.next() {
@@ -232,7 +234,7 @@ impl Checkpoints {
         Ok(())
     }
 
-    /// Forgets the entries that changed longest ago when there are too many.
+    /// Evicts the least recently changed entries above the limit.
     fn prune(&self, workload: u32) -> Result<(), Error> {
         let mut all = Vec::new();
         self.store.view()?.each_entity(workload, |s| all.push((s.stamp(), s.kind, s.key)))?;

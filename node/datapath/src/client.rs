@@ -1,6 +1,6 @@
-//! Sends logs to a cluster. Each request has records of one log or several, and is acknowledged
-//! when all of their events have verdicts at the requested durability. Each answer carries the
-//! new position, so that sending resumes after any interruption, also at another node.
+//! The ingest client, which sends logs to a cluster. A request carries records of one or more logs
+//! and is acknowledged once all events have verdicts with the requested durability. Each response
+//! returns the new position, so sending can resume at any node after any interruption.
 
 mod log;
 mod together;
@@ -21,73 +21,71 @@ use threat::limits::LATE_SECONDS;
 use threat::{Text, Timestamp};
 use tokio::time::{Sleep, sleep};
 
-/// How long a node may take to say how far it got.
+/// The time a node has to report its progress.
 const ANSWER_TIME: Duration = Duration::from_secs(6);
 
-/// Logs of which a node is asked to take some at once: half of what it works on at a time.
+/// Concurrent requests to a node: half of its limit.
 const AT_ONCE: usize = APPENDS / 2;
 
-/// Turns at most in which each log has a request of its own, after one of several logs was not
-/// acknowledged. They double with each such failure, so that older nodes are tried rarely.
+/// The most rounds of single-log requests after a multi-log request fails. The number doubles with
+/// each failure, so that older nodes are rarely retried.
 const APART: u32 = 64;
 
-/// Why logs are not sent on.
+/// A failure to send logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// One cannot be read on.
+    /// A log cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// The cluster does not want it.
+    /// The cluster rejected the log.
     #[error("refused by the cluster: {0}")]
     Refused(String),
-    /// Nothing moved for too long.
+    /// There was no progress within the timeout.
     #[error("nothing was acknowledged for {patience:?}: {reason}")]
     Stuck {
-        /// How long.
         patience: Duration,
-        /// The last reason.
+        /// The last reason for a retry.
         reason: String,
     },
-    /// A request that cannot be made.
+    /// A request cannot be encoded.
     #[error(transparent)]
     Message(#[from] message::Error),
 }
 
-/// What came of a turn. If there is nothing in it, no log had anything to send.
+/// The outcome of one round of requests.
 #[derive(Default)]
 pub struct Turn {
-    /// Places of logs that went on.
+    /// The indices of the logs that advanced.
     pub moved: Vec<usize>,
-    /// Those that the cluster does not want, and why.
+    /// The indices of the rejected logs, with the reasons.
     pub refused: Vec<(usize, String)>,
-    /// Why others have to be asked for again.
+    /// The reason that other logs must be retried.
     pub waits: Option<String>,
 }
 
 impl Turn {
-    /// Whether no log had anything to send.
+    /// Returns whether no log had anything to send.
     pub const fn is_empty(&self) -> bool {
         self.moved.is_empty() && self.refused.is_empty() && self.waits.is_none()
     }
 }
 
-/// The way into a cluster for any number of logs.
+/// Sends any number of logs to a cluster.
 pub struct Entrance<'a> {
     fabric: &'a Fabric,
-    /// Addresses of nodes; the first that answers is used until it does not.
+    /// The node addresses. The first is used until it fails.
     nodes: Vec<String>,
     durability: Durability,
     patience: Duration,
-    /// Ends when nothing was acknowledged for too long, whatever the log.
+    /// Expires when no log has made progress for too long.
     over: Option<Pin<Box<Sleep>>>,
     reason: String,
-    /// Turns that are left in which each log goes by itself, and how many there were.
+    /// The remaining rounds of single-log requests, and the length of the current backoff.
     apart: (u32, u32),
 }
 
 impl<'a> Entrance<'a> {
-    /// By the addresses of some nodes. Acknowledgements promise `durability`; without any for as
-    /// long as `patience`, while there is something to send, it is given up.
+    /// Creates a client that fails once pending records go unacknowledged for `timeout`.
     pub fn new(
         fabric: &'a Fabric,
         nodes: Vec<String>,
@@ -98,12 +96,11 @@ impl<'a> Entrance<'a> {
         Self { fabric, nodes, durability, patience, over: None, reason, apart: (0, 0) }
     }
 
-    /// Sends what comes next in time, of all logs at once: of each as much as is hardly later than
-    /// what the others have next. So the events of one host are judged about in their order,
-    /// whatever the number of sensors that saw them.
+    /// Sends the earliest pending records of all logs. No log gets far ahead of the others, so a
+    /// host's events are analyzed roughly in order even if several sensors saw them.
     ///
     /// # Errors
-    /// [`Error::Stuck`], [`Error::Message`].
+    /// Fails on a timeout, or if a request cannot be encoded.
     pub async fn turn(&mut self, logs: &mut [&mut Log]) -> Result<Turn, Error> {
         if !logs.iter().any(|log| log.is_ready()) {
             self.over = None;
@@ -142,7 +139,7 @@ impl<'a> Entrance<'a> {
             turn.waits = Some(reason);
         }
         if failed {
-            // Another node may know better.
+            // Fail over to the next node.
             self.nodes.rotate_left(1);
         }
         if let Some(reason) = turn.waits.as_ref().filter(|_| turn.moved.is_empty()) {
@@ -153,7 +150,7 @@ impl<'a> Entrance<'a> {
         Ok(turn)
     }
 
-    /// Sends what comes next, and gives what is said of each log that had its turn.
+    /// Sends the next requests and returns the result for each log included.
     async fn hand_over(&mut self, logs: &mut [&mut Log]) -> Result<Vec<(usize, Told)>, Error> {
         let now = SystemClock::start().wall();
         self.apart.0 = self.apart.0.saturating_sub(1);
@@ -173,7 +170,7 @@ impl<'a> Entrance<'a> {
         Ok(join_all(self.requests(logs, now)?.into_iter().map(ask)).await)
     }
 
-    /// The next request of each log whose turn it is.
+    /// Builds the next request of each log that is due.
     fn requests(
         &self,
         logs: &mut [&mut Log],
@@ -197,7 +194,7 @@ impl<'a> Entrance<'a> {
                 durability: self.durability,
                 options: log.options(now),
                 at: log.sent.at.clone().map(Box::new),
-                // There are only whole records in it, and all of them are to be judged.
+                // The request holds only complete records, all of which must be analyzed.
                 last: true,
             };
             requests.push((place, encode(&ask, log.piece(until))?));
@@ -205,7 +202,7 @@ impl<'a> Entrance<'a> {
         Ok(requests)
     }
 
-    /// Asks the node at the head of the list.
+    /// Sends a request to the first node in the list.
     async fn ask(&self, body: Vec<u8>) -> Result<DataResponse, String> {
         let Some(address) = self.nodes.first() else {
             return Ok(DataResponse::Refused("no node was named".into()));
@@ -214,7 +211,7 @@ impl<'a> Entrance<'a> {
         decode_told(&answer.map_err(|error| error.to_string())?).map_err(|error| error.to_string())
     }
 
-    /// The same about one log.
+    /// Sends an append request for one log.
     async fn append(&self, body: Vec<u8>) -> Told {
         let reason = match self.ask(body).await {
             Ok(DataResponse::Appended(appended)) => return Told::Appended(appended),
@@ -226,37 +223,34 @@ impl<'a> Entrance<'a> {
     }
 }
 
-/// What a node said.
+/// The result of an append for one log.
 enum Told {
     Appended(Box<Appended>),
-    /// It will not take it.
+    /// A permanent failure.
     Refused(String),
-    /// It may be asked again, or another node.
+    /// A failure that can be retried, at this node or another.
     Failed(String),
 }
 
-/// One log that is sent to its end.
+/// Sends a single log to its end.
 pub struct Sending<'a> {
-    /// The way to the nodes.
     pub fabric: &'a Fabric,
-    /// Their addresses; the first that answers is used until it does not.
+    /// The node addresses. The first is used until it fails.
     pub nodes: Vec<String>,
-    /// The source: the same name is the same log.
+    /// The name that identifies the log.
     pub source: String,
-    /// What an acknowledgement promises.
     pub durability: Durability,
-    /// How to read it.
     pub options: Options,
-    /// How long nothing may move before it is given up.
+    /// The longest time without progress.
     pub patience: Duration,
 }
 
 impl Sending<'_> {
-    /// Sends what `read` gives, which begins at `sent.at`. `told` hears of each acknowledgement.
-    /// What was acknowledged stands in `sent`, whatever comes back and whenever this is dropped.
+    /// Sends the bytes from `read`, which start at `sent.at`, and calls `on_progress` after each
+    /// round. `sent` always holds the acknowledged state, even after an error or cancellation.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the log is unreadable or rejected, or on a timeout.
     pub async fn send(
         self,
         sent: &mut Sent,
@@ -272,7 +266,7 @@ impl Sending<'_> {
                 if bytes.is_empty() && read(&mut bytes)? == 0 {
                     log.end(true);
                 }
-                // It is asked again after each piece: it holds no more than it has to.
+                // Push one chunk at a time, so that the log buffers no more than it needs.
                 log.push(&bytes[..bytes.len().min(CHUNK_BYTES)]);
                 bytes.drain(..bytes.len().min(CHUNK_BYTES));
             }

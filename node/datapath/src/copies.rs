@@ -1,8 +1,8 @@
-//! Copies of verdicts on other nodes, which the classes `region` and `global` ask for.
+//! Replicates verdicts to other nodes for the `region` and `global` durability classes.
 //!
-//! Copies leave in the order in which verdicts were stored, one message at a time: what gathers
-//! while one is on its way goes with the next. Copies that cannot be placed are not kept for
-//! later: their sender hears of it and asks again, and then they come again.
+//! Copies are sent in commit order, one batch at a time; jobs that complete meanwhile form the next
+//! batch. Failed copies are not queued: the sender receives an error and retries, which replicates
+//! them again.
 
 use super::keeper::Judged;
 use super::limits::{JUDGED, KEEP_TIME, KEEPS_UNDER_WAY, KEPT_ENTRIES};
@@ -16,17 +16,17 @@ use std::sync::Arc;
 use tokio::sync::{Mutex, Semaphore, mpsc};
 use tokio::task::JoinSet;
 
-/// Places copies on other nodes.
+/// Replicates verdicts to peers.
 struct Placing {
     fabric: Arc<Fabric>,
     view: Arc<dyn ClusterView>,
     threats: Arc<Replication>,
-    /// Room for messages that a node has not answered yet.
+    /// Limits the unanswered messages per peer.
     under_way: BTreeMap<u64, Arc<Semaphore>>,
     asking: JoinSet<()>,
 }
 
-/// Places copies of what comes out of this queue, however often it has to begin anew.
+/// Returns a restartable service that replicates the jobs from `completed`.
 pub fn service(
     fabric: &Arc<Fabric>,
     view: &Arc<dyn ClusterView>,
@@ -40,13 +40,13 @@ pub fn service(
         let placing = Placing::new(Arc::clone(&fabric), Arc::clone(&view), Arc::clone(&threats));
         Box::pin(async move {
             placing.run(&mut *judged.lock().await).await;
-            // Nothing more can come: the node ends for another reason.
+            // The queue only closes when the node is already shutting down.
             std::future::pending().await
         })
     })
 }
 
-/// Which classes a set of copies reached, or why not.
+/// The outcome of replication for each durability class.
 #[derive(Clone, Debug)]
 struct Reached {
     region: Result<(), String>,
@@ -54,13 +54,12 @@ struct Reached {
 }
 
 impl Placing {
-    /// Places nothing yet.
     fn new(fabric: Arc<Fabric>, view: Arc<dyn ClusterView>, threats: Arc<Replication>) -> Self {
         Self { fabric, view, threats, under_way: BTreeMap::new(), asking: JoinSet::new() }
     }
 
-    /// Places what is judged until nothing more comes. Whoever waits for what is under way when
-    /// this is ended hears nothing, and asks again.
+    /// Replicates completed jobs until the queue closes. If this is cancelled, the senders of
+    /// in-flight jobs get no reply and retry.
     async fn run(mut self, judged: &mut mpsc::Receiver<Judged>) {
         let mut some: Vec<Judged> = Vec::new();
         while judged.recv_many(&mut some, JUDGED).await > 0 {
@@ -85,7 +84,7 @@ impl Placing {
                     Durability::Region => shared.clone().and(reached.region.clone()),
                     Durability::Global => shared.clone().and(reached.global.clone()),
                 };
-                // Whoever asked may be gone.
+                // The caller may have gone away.
                 let _gone = tell.send(answer);
             }
         }
@@ -98,7 +97,7 @@ impl Placing {
         if most == Durability::Local {
             return Reached { region: Ok(()), global: Ok(()) };
         }
-        // With this node they are a majority of its region.
+        // Together with this node, these form a majority of the region.
         let (near_needed, far_needed) = match most {
             Durability::Global => (near.len().div_ceil(2), 1),
             _ => (near.len().div_ceil(2), 0),
@@ -138,7 +137,7 @@ impl Placing {
         Reached { region, global }
     }
 
-    /// Asks a node to keep copies, in a task that goes on when enough others do.
+    /// Sends copies to a peer, in a task that continues after the quorum is reached.
     fn ask(&mut self, peer: Peer, frames: Arc<Vec<Vec<u8>>>, tell: mpsc::UnboundedSender<Placed>) {
         let room = self.under_way.entry(peer.node);
         let room = Arc::clone(room.or_insert_with(|| Arc::new(Semaphore::new(KEEPS_UNDER_WAY))));
@@ -156,7 +155,7 @@ impl Placing {
                 }
             }
             drop(permit);
-            // Enough others may have kept it.
+            // The receiver is gone once the quorum is reached.
             let _gone = tell.send((peer, kept));
         });
     }
@@ -171,8 +170,8 @@ async fn ask_to_keep(fabric: &Fabric, peer: &Peer, body: Vec<u8>) -> Result<(), 
     }
 }
 
-/// Copies as messages that fit into frames. Threats go first: a ledger that is there says that what
-/// it speaks of is, too.
+/// Encodes copies as messages that each fit into a frame. Findings come first, because a ledger
+/// entry implies that its findings are stored.
 pub fn frames(copies: Copies) -> Result<Vec<Vec<u8>>, super::message::Error> {
     let threats = parts(&copies.threats)
         .into_iter()
@@ -182,11 +181,11 @@ pub fn frames(copies: Copies) -> Result<Vec<Vec<u8>>, super::message::Error> {
     threats.chain(ledger).map(|copies| encode(&DataRequest::Keep(copies), &[])).collect()
 }
 
-/// What became of copies at a node.
+/// The outcome of replicating to one peer.
 type Placed = (Peer, Result<(), String>);
 
-/// A node of each region: the one of the lowest id that is not this one's, for all senders the
-/// same, so that what is known of a source is not spread thin.
+/// Returns the peer with the lowest ID in each region. All senders choose the same peer, so that a
+/// source's ledger is not scattered.
 fn one_of_each(peers: Vec<Peer>) -> Vec<Peer> {
     let mut first: BTreeMap<String, Peer> = BTreeMap::new();
     for peer in peers {

@@ -1,5 +1,5 @@
-//! The detection of a node of a cluster: takes jobs one after the other, deals their events to its
-//! shards, and lets the keeper say when their verdicts are on disk.
+//! The detection engine of a cluster node. It admits jobs one at a time and dispatches their events
+//! to the shards. The verdict writer reports when their verdicts are durable.
 
 mod again;
 mod memory;
@@ -28,72 +28,65 @@ use threat::{EventBatch, SourceId, SourceNames, Text};
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::{Interval, MissedTickBehavior};
 
-/// Events that this node owns.
+/// A request to analyze events that this node owns.
 #[derive(Debug)]
 pub struct Work {
-    /// What its sender wants.
     pub durability: Durability,
-    /// The events of one source or of several, each of which becomes a job.
+    /// The events, by source. Each share becomes one job.
     pub shares: Vec<Share>,
-    /// Tells the sender.
     pub tell: oneshot::Sender<Answer>,
 }
 
-/// What a sender hears.
+/// The engine's decision on an [`AnalyzeRequest`].
 #[derive(Debug)]
 pub enum Answer {
-    /// It is being judged; these say when a job is done, or why it is not as durable as was asked.
+    /// Analysis has started. Each receiver yields once its job is done, or has failed to reach the
+    /// requested durability.
     Taken(Vec<oneshot::Receiver<Result<(), String>>>),
-    /// This node may not act for all of the entities now; nothing was done.
+    /// This node does not hold a lease for all of the entities. Nothing was done.
     NotOwner,
-    /// It cannot be taken.
+    /// The request cannot be accepted.
     Refused(String),
 }
 
-/// Takes work.
+/// A handle for submitting events to the engine.
 #[derive(Clone, Debug)]
 pub struct Engine {
     work: mpsc::Sender<Work>,
-    /// Where its actors are listed.
     pub directory: Directory,
 }
 
-/// What an engine is made of.
+/// The dependencies of an [`Engine`].
 pub struct Making {
-    /// The actors' parts; `sources` is what the engine adds names to.
+    /// The engine registers source names in `sources`.
     pub parts: Parts,
-    /// Keeps what is judged.
     pub keeper: Arc<Keeper>,
-    /// What has a verdict.
     pub ledger: Arc<Ledger>,
-    /// The threats that all nodes share.
+    /// The replicated findings.
     pub threats: Arc<Replication>,
-    /// The cluster.
     pub view: Arc<dyn ClusterView>,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// What is remembered of entities, on disk.
     pub checkpoints: Arc<Checkpoints>,
-    /// How often what changed of them is taken.
+    /// The interval between entity state checkpoints.
     pub checkpoint_every: Duration,
-    /// Where that goes.
+    /// Receives the captured entity state.
     pub taken: mpsc::Sender<Taken>,
 }
 
-/// Why an engine ended.
+/// The reason the engine stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Its actors did not start, or gave up.
+    /// The actors failed to start, or a failure escalated.
     #[error("detection ended: {0}")]
     Ended(String),
-    /// Its disk failed.
+    /// The store failed.
     #[error(transparent)]
     Store(#[from] store::Error),
 }
 
 impl Engine {
-    /// An engine for these actors. The future that is given back deals to them once they run; it
-    /// ends with an error, or when all handles to the engine are gone.
+    /// Creates an engine and its dispatch loop. The loop runs until it fails or all handles are
+    /// dropped.
     pub fn new(
         making: Making,
         actors: &References,
@@ -116,12 +109,12 @@ impl Engine {
         (Self { work, directory: actors.directory.clone() }, dealing.run(jobs))
     }
 
-    /// Shows how much waits to be dealt.
+    /// Returns a hook that reports the length of the request queue.
     pub fn waiting(&self) -> impl Fn(&Place) + Send + Sync + use<> {
         queue(&self.work)
     }
 
-    /// Offers work; waits while there is much.
+    /// Submits events for analysis, waiting while the queue is full.
     pub fn offer(&self, durability: Durability, shares: Vec<Share>) -> BoxFuture<'_, Answer> {
         Box::pin(async move {
             let gone = || Answer::Refused("this node is about to end".into());
@@ -134,16 +127,16 @@ impl Engine {
     }
 }
 
-/// What is to be done next.
+/// The next step of the dispatch loop.
 enum Due {
     Work(Work),
-    /// Look which workloads are owned.
+    /// Check for newly owned workloads.
     Claim,
-    /// Take what changed of entities.
+    /// Capture changed entity state.
     Checkpoint,
 }
 
-/// What is due without being asked for.
+/// The periodic timers of the dispatch loop.
 struct Timers {
     claim: Interval,
     checkpoint: Interval,
@@ -159,7 +152,7 @@ impl Timers {
         Self { claim: every(CLAIM_EVERY), checkpoint: every(checkpoint_every) }
     }
 
-    /// The first of each is due at once.
+    /// Waits for the next timer. The first tick of each is immediate.
     async fn next(&mut self) -> Due {
         tokio::select! {
             biased;
@@ -172,7 +165,7 @@ impl Timers {
 /// The workload of each event, by batch.
 type Workloads = Vec<Vec<u32>>;
 
-/// The batches of several sources by time, those of each in its own order.
+/// Merges the batches of several sources by time, preserving the order within each source.
 fn merged(mut queues: Vec<VecDeque<EventBatch>>) -> impl Iterator<Item = EventBatch> {
     let head =
         |(place, queue): (usize, &VecDeque<EventBatch>)| Some((queue.front()?.begins(), place));
@@ -191,21 +184,21 @@ struct Dealing {
     names: SourceNames,
     sources: Sources,
     jobs: u64,
-    /// Sources of the jobs that are dealt and wait for a barrier. One barrier is for several jobs
-    /// while the disk is busy with those before; none of them share a source, so that what counts
-    /// of one does not depend on another.
+    /// The sources of dispatched jobs that await a barrier. While the disk is busy, several jobs
+    /// share one barrier (group commit). They never share a source, so their counts are
+    /// independent.
     open: BTreeSet<Text>,
-    /// The last job that has a barrier.
+    /// The last job covered by a barrier.
     closed: u64,
-    /// Workloads that are owned, with the epoch: their state is here.
+    /// The epoch of each owned workload whose state is loaded.
     claimed: BTreeMap<u32, u64>,
-    /// The last epoch under which each workload was owned by this process.
+    /// The last epoch in which this process owned each workload.
     owned: BTreeMap<u32, u64>,
 }
 
 impl Dealing {
     async fn run(mut self, mut jobs: mpsc::Receiver<Work>) -> Result<(), Error> {
-        // Before the first event, so that all changes are noted.
+        // Start change tracking before the first event.
         self.take().await?;
         let mut timers = Timers::new(self.making.checkpoint_every);
         let mut recorded = self.making.keeper.recordings();
@@ -226,7 +219,7 @@ impl Dealing {
         }
     }
 
-    /// Has the jobs recorded that are dealt.
+    /// Sends a barrier for the open jobs, if there are any.
     async fn close(&mut self) {
         if !std::mem::take(&mut self.open).is_empty() {
             self.closed = self.jobs;
@@ -244,12 +237,12 @@ impl Dealing {
     }
 
     async fn work(&mut self, Work { durability, shares, tell }: Work) -> Result<(), Error> {
-        // Whoever asked may be gone; the work is done all the same.
+        // The work proceeds even if the caller has gone away.
         let Some(admitted) = self.admit(durability, &shares).await? else {
             let _gone = tell.send(Answer::NotOwner);
             return Ok(());
         };
-        // No barrier from here on, until all events of the jobs are dealt.
+        // No barrier may be sent from here until all events of these jobs are dispatched.
         let (mut doing, mut queues) = (Vec::new(), Vec::new());
         for ((source, mut batches), (id, workloads)) in shares.into_iter().zip(admitted) {
             let range =
@@ -284,8 +277,8 @@ impl Dealing {
         Ok(())
     }
 
-    /// Waits for all that has to be done before these events are judged. Gives the id of each
-    /// source with the workloads of its events, if this node may act for all of them then.
+    /// Waits for the preconditions of analyzing `shares`. Returns each source's ID and the
+    /// workloads of its events, or `None` unless this node holds leases for all of them.
     async fn admit(
         &mut self,
         durability: Durability,
@@ -299,15 +292,15 @@ impl Dealing {
             let id = self.source(source).await;
             let Some(workloads) = self.workloads(batches) else { return Ok(None) };
             if durability > Durability::Local && self.is_under_way(source, batches, &workloads)? {
-                // Which copies it needs is known when its verdicts are on disk.
+                // The copies needed are only known once the earlier verdicts are durable.
                 let last = self.sources.get(source).map_or(0, |source| source.job);
                 self.close().await;
                 self.making.keeper.recorded(last).await;
             }
             admitted.push((id, workloads));
         }
-        // Before the first event of a workload is judged, what was known of its entities is here.
-        // To have it may take seconds, in which another node may have become the owner.
+        // Load a workload's entity state before its first event. That can take seconds, so check
+        // ownership again afterwards.
         self.claim().await?;
         let judged: BTreeSet<&u32> = admitted.iter().flat_map(|it| &it.1).flatten().collect();
         let acting = self.making.view.acting();
@@ -316,14 +309,14 @@ impl Dealing {
         Ok(all_stay.then_some(admitted))
     }
 
-    /// What events of a source bear here.
+    /// Returns the local ID of a source, registering the source if necessary.
     async fn source(&mut self, name: &Text) -> SourceId {
         if let Some(known) = self.sources.get(name) {
             return known.id;
         }
         let id = match self.sources.make_room() {
             Some(Source { id, job, .. }) => {
-                // Until then its events are told by their source's name.
+                // The evicted source's events need their name until they are recorded.
                 self.close().await;
                 self.making.keeper.recorded(job).await;
                 self.dealer.surroundings.forget(id);
@@ -337,7 +330,7 @@ impl Dealing {
         id
     }
 
-    /// The workload of each event, if this node may act for all of them now.
+    /// Returns the workload of each event, or `None` unless this node holds leases for all of them.
     fn workloads(&self, batches: &[Batch]) -> Option<Workloads> {
         let view = &self.making.view;
         let shards = view.shards();

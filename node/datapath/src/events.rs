@@ -1,8 +1,8 @@
-//! The events of a message to their owner, as bytes.
+//! The wire encoding of events that are forwarded to their owner.
 //!
-//! Each event costs its sender and its owner processor time, and the bytes are copied, encrypted
-//! and decrypted on the way. So what most events have is written by hand, in few bytes: numbers as
-//! LEB128, addresses not as texts, the logs of a batch once. The rest is the codec's.
+//! Every event costs CPU time on both nodes, and its bytes are copied, encrypted and decrypted.
+//! Common fields therefore have a compact custom encoding: integers as LEB128, addresses in binary,
+//! and origins once per batch. Other fields use the generic codec.
 
 mod field;
 
@@ -14,18 +14,18 @@ use field::{Field, bytes_of};
 use threat::event::{Body, Flow, Origin, RawRef};
 use threat::{Event, codec};
 
-/// What stands before the events of a batch; their raw records stand behind them.
+/// The header of a batch. The events follow it, and then their raw records.
 struct Head {
     start: u64,
     end: u64,
-    /// The logs that the events come from.
+    /// The distinct origins of the events.
     origins: Vec<Origin>,
     events: u32,
-    /// Bytes of all raw records.
+    /// The total size of the raw records, in bytes.
     length: u32,
 }
 
-/// Appends portions.
+/// Appends the encoding of `portions` to `out`.
 pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::Error> {
     for portion in portions {
         let mut origins: Vec<&Origin> = Vec::new();
@@ -46,7 +46,7 @@ pub fn write(portions: &[Portion<'_>], out: &mut Vec<u8>) -> Result<(), codec::E
     Ok(())
 }
 
-/// Where an origin stands among those that were seen: most batches have one.
+/// Returns the index of `origin`, adding it if it is new. Most batches have only one.
 fn place<'a>(seen: &mut Vec<&'a Origin>, origin: &'a Origin) -> u32 {
     let known = seen.iter().position(|o| *o == origin);
     known.unwrap_or_else(|| {
@@ -61,10 +61,10 @@ fn write_one(
     raw: &[u8],
     out: &mut Vec<u8>,
 ) -> Result<(), codec::Error> {
-    // Its `raw` is another one at its owner.
+    // The owner rebuilds `raw` for its own buffer.
     let Event { time, origin: _, src, dst, user, uid, label, body, extra, position, raw: _ } =
         event;
-    // Records are shorter than a frame.
+    // The length cast is safe: a record is shorter than a frame.
     origin.put(out);
     (raw.len() as u32).put(out);
     time.put(out);
@@ -86,11 +86,11 @@ fn write_one(
     Ok(())
 }
 
-/// Reads what [`write`] wrote.
+/// Decodes the output of [`write`].
 ///
 /// # Errors
-/// Bytes that it did not write: more events than a message has, an origin that is not there, other
-/// raw records than are told.
+/// Fails on malformed input: too many events, an unknown origin, or raw records that do not match
+/// their declared lengths.
 pub fn read(mut bytes: &[u8]) -> Result<Vec<Batch>, Error> {
     let all = bytes.len();
     let from = &mut bytes;
@@ -119,7 +119,7 @@ pub fn read(mut bytes: &[u8]) -> Result<Vec<Batch>, Error> {
     Ok(batches)
 }
 
-/// An event, if it is one and has one of these origins.
+/// Decodes one event. Returns `None` if it is malformed or its origin is unknown.
 fn read_one(
     from: &mut &[u8],
     origins: &[Origin],

@@ -1,9 +1,9 @@
-//! What analysts say of threats teaches the models of every node.
+//! Applies analysts' classifications of findings to the models on every node.
 //!
-//! The classification of a threat is shared by all nodes; its verdicts, from which models learn,
-//! are kept by the nodes that gave them. Each node looks for classifications that it has no label
-//! of, gets the verdicts from its own store or from the others, and teaches the models that it
-//! uses. So it does not matter at which node a threat was classified, nor who was away meanwhile.
+//! A classification is replicated to all nodes, but the verdicts that the models learn from are
+//! stored only where they were produced. Each node polls for classifications without a local label,
+//! fetches their verdicts locally or from peers, and updates its models. The result depends neither
+//! on where a finding was classified nor on which nodes were down.
 
 use crate::message::{DataRequest, DataResponse, decode_told, encode};
 use actors::detection::models::{BundleKeeper, ModelHost};
@@ -24,47 +24,44 @@ use store::limits::LABELS;
 use threat::{Example, Label, ThreatId, Timestamp};
 use tokio::time::sleep;
 
-/// How often a node looks for new classifications: soon enough for whoever gives one, and a pass
-/// over a million threats takes some milliseconds.
+/// The interval between polls for classifications. It is prompt enough for an analyst, and scanning
+/// a million findings takes a few milliseconds.
 const EVERY: Duration = Duration::from_secs(5);
 
-/// Threats whose verdicts are looked for in one pass: a dead node costs each its patience.
+/// Findings whose verdicts are fetched per poll. A dead peer costs each of them a timeout.
 const LOOKED_FOR: usize = 16;
 
-/// How long another node may take to give the verdicts of a threat.
+/// The time a peer has to return a finding's verdicts.
 const EXAMPLES_TIME: Duration = Duration::from_secs(1);
 
-/// Passes before a threat is looked at again whose verdicts some node could not be asked for, and
-/// one of which nobody has any.
+/// Polls before retrying a finding if some peer was unreachable. The longer delay below applies if
+/// no node has its verdicts.
 const SOON: u32 = 6;
 const LATER: u32 = 720;
 
 /// Labels by finding.
 type Labels = BTreeMap<ThreatId, Label>;
 
-/// What teaching needs of its node.
+/// The service that applies analyst feedback to a node's models.
 pub struct Teaching {
-    /// Where labels and verdicts are kept.
+    /// Holds labels and verdicts.
     pub store: Arc<Store>,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// The cluster.
     pub view: Arc<dyn ClusterView>,
-    /// The threats that all nodes share.
+    /// The replicated findings.
     pub threats: Arc<Replication>,
-    /// Who uses the models.
+    /// The models in use.
     pub host: ModelHost,
-    /// Where models are kept, so that findings are explained by those that gave them.
+    /// Stores the updated bundles, so that their verdicts can be explained.
     pub keeper: Arc<dyn BundleKeeper>,
-    /// Where disks are waited for.
     pub threads: Threads,
     /// Counts labels that are not learned.
     pub losses: Losses,
 }
 
 impl Teaching {
-    /// The same as an actor, which goes on with the labels that are stored. When the disk fails,
-    /// the node has to end.
+    /// Wraps [`Self::run`] in a service that resumes from the stored labels. A store failure is
+    /// fatal to the node.
     pub fn service(self: Arc<Self>) -> Service {
         Service::new("teacher", move |_| {
             let teaching = Arc::clone(&self);
@@ -77,10 +74,10 @@ impl Teaching {
         })
     }
 
-    /// Teaches for as long as it is polled.
+    /// Runs the feedback loop.
     ///
     /// # Errors
-    /// When the disk fails.
+    /// Fails if the store fails.
     pub async fn run(&self) -> Result<Infallible, store::Error> {
         let store = Arc::clone(&self.store);
         let known = self.aside(move || store.view()?.labels()).await?;
@@ -90,7 +87,7 @@ impl Teaching {
         loop {
             let base = self.host.untaught();
             let id = base.as_ref().map(|bundle| bundle.id());
-            // While more labels are to come, all of them teach at once.
+            // Wait until the backlog is fetched, and then apply all labels at once.
             if taught != id || (changed && !more) {
                 self.teach(base, &labels).await;
                 (taught, changed) = (id, false);
@@ -101,7 +98,8 @@ impl Teaching {
         }
     }
 
-    /// Work on the disk; one that panicked has found nothing, and is done again with a later pass.
+    /// Runs store work on the blocking thread pool. A panic yields the default value, and a later
+    /// poll retries.
     async fn aside<T: Default + Send + 'static>(
         &self,
         work: impl FnOnce() -> Result<T, store::Error> + Send + 'static,
@@ -109,8 +107,8 @@ impl Teaching {
         self.threads.wait(work).await.unwrap_or_else(|_| Ok(T::default()))
     }
 
-    /// Takes up classifications that were given or taken back; whether there were any, and whether
-    /// there are more.
+    /// Syncs the labels with added and removed classifications. Returns whether any changed, and
+    /// whether more remain.
     async fn follow(
         &self,
         labels: &mut Labels,
@@ -122,7 +120,7 @@ impl Teaching {
         });
         let (mut changed, mut looked) = (false, 0);
         let mut classified = self.threats.classified().await;
-        // There is room for the newest.
+        // Only the newest fit within the label limit.
         classified.sort_unstable_by_key(|(id, _, at)| Reverse((*at, *id)));
         for (id, said, at) in classified.into_iter().take(LABELS) {
             let known = labels.get(&id);
@@ -135,7 +133,7 @@ impl Teaching {
             };
             let examples = match known {
                 Some(label) => Ok(label.examples.clone()),
-                // What was in vain keeps nobody from being taught.
+                // Fruitless lookups must not delay applying the labels.
                 None if looked == LOOKED_FOR => return Ok((changed, changed)),
                 None => {
                     looked += 1;
@@ -168,7 +166,8 @@ impl Teaching {
         self.aside(move || store.remove_label(id)).await
     }
 
-    /// Keeps a label, for which the oldest one makes room; false when it is the oldest itself.
+    /// Stores a label, evicting the oldest if necessary. Returns `false` if it is itself the oldest
+    /// or cannot be stored.
     async fn keep(&self, labels: &mut Labels, label: Label) -> Result<bool, store::Error> {
         if labels.len() >= LABELS && !labels.contains_key(&label.finding) {
             let oldest = labels.values().min_by_key(|l| l.given).map(|l| (l.given, l.finding));
@@ -194,8 +193,8 @@ impl Teaching {
         }
     }
 
-    /// The verdicts of a finding: this node's, else those of the first other that has any. Without,
-    /// the passes after which to look again.
+    /// Returns a finding's verdicts from this node or the first peer that has any, or else the
+    /// number of polls before a retry.
     async fn examples(&self, id: ThreatId) -> Result<Result<Vec<Example>, u32>, store::Error> {
         let store = Arc::clone(&self.store);
         let own = self.aside(move || store.view()?.examples(id)).await?;

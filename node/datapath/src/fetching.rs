@@ -1,5 +1,5 @@
-//! Fetches checkpoints from the other nodes of the region when a node becomes an owner: it need not
-//! be the one to which they were sent.
+//! Fetches checkpoints from peers in the region on takeover, because the new owner need not be the
+//! replica that received them.
 
 use super::checkpoints::{Checkpoints, Mark};
 use super::limits::{ASK_HOLDERS_TIME, KEEP_TIME};
@@ -12,7 +12,7 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 
-/// Asks a node.
+/// Sends a request to a peer and decodes the response.
 pub async fn ask(
     fabric: &Fabric,
     peer: &Peer,
@@ -24,11 +24,11 @@ pub async fn ask(
     decode_told(&told.map_err(|e| e.to_string())?).map_err(|e| e.to_string())
 }
 
-/// Brings the checkpoints of these workloads here of which another node of the region has a newer
-/// one. What does not come is not waited for: its entities are remembered by the older one.
+/// Fetches the checkpoints of `workloads` for which a peer in the region has a newer version. If a
+/// fetch fails, the older local state is used.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub async fn fetch(
     fabric: &Arc<Fabric>,
     view: &Arc<dyn ClusterView>,

@@ -1,4 +1,4 @@
-//! Asking for what comes next: a node of a cluster, or the state file of one that has none.
+//! Fetches forecasts from a cluster node, or computes them from a standalone state file.
 
 use crate::history;
 use crate::message::{DataRequest, DataResponse, decode_told, encode};
@@ -11,24 +11,24 @@ use std::path::Path;
 use std::time::Duration;
 use store::Store;
 
-/// How long a node may take: for a question of the past it fits hundreds of models.
+/// Request timeout. A query for a past time makes the node fit hundreds of models.
 const ANSWER_TIME: Duration = Duration::from_secs(30);
 
-/// What was heard.
+/// Forecasts and the measured unit costs for capacity planning.
 #[derive(Clone, Debug)]
 pub struct Heard {
-    /// What comes, by subject.
+    /// One outlook per subject.
     pub outlooks: Vec<Outlook>,
-    /// What an event has cost, in microseconds of one core, if that is known.
+    /// CPU time per event in microseconds, if known.
     pub core_micros: Option<f64>,
-    /// Minutes that people worked on a threat, if that is known.
+    /// Analyst minutes per finding, if known.
     pub minutes_per_threat: Option<f64>,
 }
 
-/// Asks the node that listens there.
+/// Requests forecasts from the node at `address`.
 ///
 /// # Errors
-/// Why it does not answer, in words.
+/// Returns a message if the request fails or the node rejects it.
 pub fn ask<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -49,10 +49,11 @@ pub fn ask<'a>(
     })
 }
 
-/// Forecasts from a state file, as of the hour after the last one in it unless another is wanted.
+/// Computes forecasts from a state file. Unless the query sets a time, they start at the hour after
+/// the last one in the file.
 ///
 /// # Errors
-/// When it cannot be read, or another process has it open.
+/// Fails if the file cannot be read or another process has it open.
 pub fn of_state(path: &Path, wanted: &Wanted) -> Result<Heard, store::Error> {
     let history = history(&Store::open(path)?, i64::MIN)?;
     let end = wanted.until.or_else(|| Some(history.last()? + 1)).unwrap_or_default();

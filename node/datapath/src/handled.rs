@@ -1,12 +1,12 @@
-//! How long analysts work on a threat, from its assignment to its closing.
+//! Measures the time that analysts spend on a finding, from assignment to closure.
 
 use super::limits::{HANDLED, HANDLED_LEAST, HANDLED_MOST};
 use cluster::replication::{Query, Rank, Replication};
 use regions::threats::{Handling, Record, Status};
 use std::time::Duration;
 
-/// Median minutes from the assignment of a threat to its closing, over the most severe threats that
-/// were handled so. `None` where they are too few.
+/// Returns the median minutes from assignment to closure over the most severe findings, or `None`
+/// if there are too few samples.
 pub async fn minutes(threats: &Replication) -> Option<f64> {
     let mut all = Vec::new();
     let mut query = Query::default();
@@ -21,7 +21,8 @@ pub async fn minutes(threats: &Replication) -> Option<f64> {
     median(all)
 }
 
-/// How long one was worked on. What took longer than a shift waited for somebody.
+/// Returns the time from assignment to closure. Anything longer than a shift is discarded as idle
+/// time.
 fn took(handling: &Handling) -> Option<Duration> {
     let closed = handling.status.get().filter(|status| **status == Status::Closed);
     let taken = handling.assignee.get().and_then(Option::as_ref);

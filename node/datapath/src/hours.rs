@@ -1,8 +1,9 @@
-//! Hourly counts of all nodes, by event time: exchanged between nodes, and read to make forecasts.
+//! Hourly counts of all nodes, by event time. They are replicated by anti-entropy and feed the
+//! forecasts.
 //!
-//! Each minute a node asks some others, in turn, which hours of which nodes they have, with their
-//! sums, and fetches those of which it has less. So all counts reach every node through any
-//! reachable one, and survive the loss of the node that counted.
+//! Every minute a node polls a few peers in rotation for their per-hour, per-node sums, and fetches
+//! the rows where it is behind. Counts therefore spread through any reachable node and survive the
+//! loss of the node that produced them.
 
 use super::fetching::ask;
 use super::limits::{HEADS, HOURS_TIME, ROWS, TEACHERS};
@@ -20,26 +21,27 @@ use std::sync::atomic::Ordering::Relaxed;
 use store::{Commit, Store};
 use threat::codec;
 
-/// Name of the checkpoint of a node's forecasters.
+/// The key of the forecasters' checkpoint.
 const FORECASTERS: &str = "forecasters";
 
-/// The format of it; of another one nothing is kept, and forecasts begin anew.
+/// The format version of that checkpoint. Other versions are discarded, and forecasting starts
+/// afresh.
 const VERSION: u8 = 1;
 
-/// The hours in a node's store.
+/// The hourly counts in a node's store.
 pub struct Counted {
     store: Arc<Store>,
     fabric: Arc<Fabric>,
     view: Arc<dyn ClusterView>,
     threads: Threads,
-    /// Which node is asked next.
+    /// The index of the next peer to poll.
     turn: AtomicUsize,
 }
 
-/// The history of all hours from one on.
+/// Returns the history from the hour `from` onwards.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub fn history(store: &Store, from: i64) -> Result<History, store::Error> {
     let mut history = History::default();
     store.view()?.each_hour(from, |counts| history.add(&counts))?;
@@ -47,7 +49,6 @@ pub fn history(store: &Store, from: i64) -> Result<History, store::Error> {
 }
 
 impl Counted {
-    /// Those of this store; others are learnt from the cluster around it.
     pub fn of(
         store: &Arc<Store>,
         fabric: &Arc<Fabric>,
@@ -58,7 +59,7 @@ impl Counted {
         Self { store, fabric, view, threads, turn: AtomicUsize::new(0) }
     }
 
-    /// Takes from a node what it has more of.
+    /// Pulls the rows for which `peer` has higher counts.
     async fn learn_from(&self, peer: &Peer) -> Result<(), String> {
         let mut after = None;
         loop {
@@ -77,7 +78,7 @@ impl Counted {
                 let DataResponse::Hours(hours) = told else {
                     return Err(format!("unexpected answer: {told:?}"));
                 };
-                // A page may hold fewer than were asked for.
+                // A response may hold fewer rows than requested.
                 let got: Vec<_> = hours.iter().map(|h| (h.hour, h.node)).collect();
                 if got.is_empty() {
                     break;
@@ -102,7 +103,7 @@ impl Counted {
     }
 }
 
-/// Of the hours that another node has those of which less is known here.
+/// Returns the keys for which a peer's sum exceeds the local one.
 fn missing(store: &Store, heads: &[(i64, u64, u64)]) -> Result<Vec<(i64, u64)>, store::Error> {
     let keys: Vec<(i64, u64)> = heads.iter().map(|(hour, node, _)| (*hour, *node)).collect();
     let known: BTreeMap<(i64, u64), u64> = match keys.first() {

@@ -1,8 +1,8 @@
-//! Ingests the bytes of a source: they are decoded here, their events judged by the owners of their
-//! entities, and acknowledged when all events have verdicts.
+//! Ingests the bytes of a source: decodes them, forwards the events to the owners of their
+//! entities, and acknowledges once all have verdicts.
 //!
-//! Nothing of a source is kept here between two requests: its position travels with the answer, so
-//! that the sender can continue at any other node.
+//! Ingest is stateless between requests. The source position is returned in the response, so the
+//! sender can continue at any node.
 
 mod together;
 
@@ -28,44 +28,37 @@ use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 
-/// Takes bytes of sources.
+/// Decodes sources and routes their events.
 pub struct Ingest {
-    /// This node's detection.
     pub engine: Engine,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// The cluster.
     pub view: Arc<dyn ClusterView>,
-    /// Where spans go.
     pub traces: Traces,
     /// The counters of received records.
     pub stats: Arc<IngestStats>,
     /// The rules, which decide whether a program's records are supported.
     pub rules: Arc<dyn Current<RuleSet>>,
-    /// Room for messages that an owner has not answered yet.
+    /// Limits the unanswered messages per owner.
     pub under_way: Mutex<BTreeMap<u64, Arc<Semaphore>>>,
 }
 
-/// What is asked with bytes.
+/// The parameters of an append request.
 pub struct Append {
-    /// The source.
     pub source: Text,
-    /// What its acknowledgement promises.
     pub durability: Durability,
-    /// How to read it.
     pub options: Options,
-    /// Where it stands.
+    /// The position returned by the previous response.
     pub at: Option<Box<Checkpoint>>,
-    /// No more bytes come.
+    /// Whether these are the source's final bytes.
     pub last: bool,
 }
 
-/// What the bytes of a request come to.
+/// The decoded payload of a request.
 struct Decoded {
     decoder: Decoder,
-    /// Each with the offset before it.
+    /// Each batch with its start offset.
     batches: Vec<(EventBatch, u64)>,
-    /// From [`APPEND_WEIGHT`] on the rest is left.
+    /// The total weight. Decoding stops once it reaches [`MAX_APPEND_WEIGHT`].
     weight: usize,
     /// The decoder's rejections, which may reach beyond the last batch.
     rejections: Vec<(u64, intake::Error)>,
@@ -84,7 +77,7 @@ impl Decoded {
         if last {
             decoder.finish();
         }
-        // What a full request does not make whole, none does: it goes on with what there is.
+        // If a full request does not complete a record, no request will, so flush.
         let flush = last || bytes.len() == APPEND_BYTES;
         let (mut batches, mut weight) = (Vec::new(), 0);
         let mut start = at.map_or(0, |at| at.offset);
@@ -117,7 +110,7 @@ impl Decoded {
     }
 }
 
-/// Why these are not the sources of one request, if they are not.
+/// Validates the source names of one request: length, count and uniqueness.
 pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(), String> {
     let mut seen = BTreeSet::new();
     for name in names {
@@ -132,8 +125,8 @@ pub(super) fn check_names<'a>(names: impl Iterator<Item = &'a Text>) -> Result<(
 }
 
 impl Ingest {
-    /// Decodes bytes, has their events judged, and returns up to where everything has a verdict.
-    /// The records are counted under the name `sender`.
+    /// Decodes `bytes`, has the events analyzed, and returns the position up to which all have
+    /// verdicts. The records are counted under the name `sender`.
     pub async fn append(
         self: &Arc<Self>,
         sender: &str,
@@ -158,7 +151,7 @@ impl Ingest {
         };
         self.stats.record(sender, &decoded.tally(&self.rules.now()));
         let mut appended = appended(&decoded.decoder, judged_by);
-        // Without a word the last bytes of a source would count as done.
+        // Without a reason, the sender would treat a source's final bytes as acknowledged.
         let more = || "the rest has to be asked for again".into();
         appended.waits = (decoded.weight >= APPEND_WEIGHT).then(more);
         DataResponse::Appended(Box::new(appended))
@@ -167,7 +160,7 @@ impl Ingest {
     /// Sends batches to the owners of their events, and returns the number of events by owner.
     ///
     /// # Errors
-    /// The reason why not all events have a verdict after [`APPEND_TIME`].
+    /// Returns the reason if some events still lack a verdict after [`APPEND_TIMEOUT`].
     pub async fn analyze(
         self: &Arc<Self>,
         source: &Text,
@@ -181,14 +174,14 @@ impl Ingest {
         if in_time { Ok(judging.judged()) } else { Err(judging.reasons()) }
     }
 
-    /// The room for messages to a node.
+    /// Returns the semaphore that limits in-flight messages to `node`.
     fn room(&self, node: u64) -> Arc<Semaphore> {
         let mut rooms = lock(&self.under_way);
         let room = rooms.entry(node).or_insert_with(|| Arc::new(Semaphore::new(PARTS_IN_FLIGHT)));
         Arc::clone(room)
     }
 
-    /// Has this node judge events.
+    /// Analyzes events on this node.
     pub async fn judge_here(&self, durability: Durability, shares: Vec<Share>) -> DataResponse {
         let begun = self.traces.begin();
         let span = |(source, batches): &Share| {
@@ -221,7 +214,7 @@ impl Ingest {
         DataResponse::Judged
     }
 
-    /// Has an owner judge a message's events.
+    /// Sends a message to an owner and waits for its verdicts.
     async fn judge(
         &self,
         owner: &Owner,
@@ -232,7 +225,7 @@ impl Ingest {
             Message::Here(shares) => self.judge_here(durability, shares).await,
             Message::There(body) => {
                 let room = self.room(owner.node);
-                // It is never closed.
+                // The semaphore is never closed.
                 let _room = room.acquire().await.map_err(|e| e.to_string())?;
                 let (address, node) = (&owner.address, owner.node);
                 let told = self.fabric.ask(address, node, Lane::Data, body, APPEND_TIME).await;
@@ -249,14 +242,14 @@ impl Ingest {
     }
 }
 
-/// Nothing is acknowledged.
+/// Returns a result that acknowledges nothing.
 fn waiting(before: Option<Checkpoint>, why: String) -> Appended {
     let counts = before.as_ref().map(|at| at.counts).unwrap_or_default();
     let (quarantined, judged_by) = (Vec::new(), Vec::new());
     Appended { at: before, counts, quarantined, judged_by, waits: Some(why) }
 }
 
-/// All that was decoded is acknowledged.
+/// Returns a result that acknowledges everything decoded.
 fn appended(decoder: &Decoder, judged_by: BTreeMap<u64, u64>) -> Appended {
     let at = decoder.checkpoint().clone();
     Appended {
@@ -270,9 +263,9 @@ fn appended(decoder: &Decoder, judged_by: BTreeMap<u64, u64>) -> Appended {
 
 /// Events for an owner.
 enum Message {
-    /// It is this node.
+    /// The owner is this node.
     Here(Vec<Share>),
-    /// The bytes of the request to another.
+    /// The encoded request for another node.
     There(Vec<u8>),
 }
 
@@ -280,10 +273,10 @@ fn share(source: &Text, portions: &[Portion<'_>]) -> Share {
     (source.clone(), portions.iter().map(Portion::to_batch).collect())
 }
 
-/// Where the events of batches go, by node.
+/// Groups the events of `batches` by owning node.
 ///
 /// # Errors
-/// The first shard that nobody owns.
+/// Returns the first shard that has no owner.
 fn portions<'a>(
     batches: &'a [(EventBatch, u64)],
     routes: &[Route],
@@ -297,13 +290,13 @@ fn portions<'a>(
     Ok(portions)
 }
 
-/// The events of one request on their way to their owners.
+/// Delivers the events of one request to their owners.
 struct Judging<'a> {
     ingest: &'a Arc<Ingest>,
     source: &'a Text,
     durability: Durability,
     judged: Mutex<BTreeMap<u64, u64>>,
-    /// Events of the messages that were judged, by where those end.
+    /// The number of analyzed events, by the end offset of their message.
     ends: Mutex<BTreeMap<u64, u64>>,
     reasons: Mutex<BTreeMap<String, String>>,
 }
@@ -314,7 +307,7 @@ impl<'a> Judging<'a> {
         Self { ingest, source, durability, judged, ends, reasons }
     }
 
-    /// Goes on until all events have verdicts that are as durable as was asked.
+    /// Retries until all events have verdicts with the requested durability.
     async fn all(&self, batches: &[(EventBatch, u64)]) {
         let shards = self.ingest.view.shards();
         let mut pending: Vec<bool> = vec![true; shards];
@@ -347,7 +340,7 @@ impl<'a> Judging<'a> {
         }
     }
 
-    /// The nodes whose portion is not judged.
+    /// Sends each owner its portions and returns the nodes that failed, or `None` if a task did.
     async fn portions_judged(
         &self,
         portions: BTreeMap<u64, Vec<Portion<'_>>>,
@@ -370,7 +363,7 @@ impl<'a> Judging<'a> {
             };
             asking.spawn(async move {
                 let mut ends = Vec::new();
-                // One after the other: a source's events are judged in its order.
+                // Send sequentially, so that a source's events are analyzed in order.
                 for (count, end, message) in messages {
                     if let Err(reason) = ingest.judge(&owner, durability, message).await {
                         return (node, Err(reason));
@@ -392,14 +385,14 @@ impl<'a> Judging<'a> {
                     self.because(format!("node {node}"), reason);
                     failed.insert(node);
                 }
-                // Without its answer nothing is judged: all of it is asked again.
+                // The outcome is unknown, so retry everything.
                 Err(_) => return None,
             }
         }
         Some(failed)
     }
 
-    /// Messages to an owner, each with how many events it has and where they end.
+    /// Builds the messages for an owner, each with its event count and end offset.
     fn messages(
         &self,
         node: u64,
@@ -420,7 +413,7 @@ impl<'a> Judging<'a> {
         messages(portions, parts).into_iter().map(message).collect()
     }
 
-    /// Sends a span for each part that was judged, with that of the whole request.
+    /// Emits a span for each analyzed part, with the timing of the whole request.
     fn trace(&self, begun: Option<Timestamp>) {
         for (end, events) in &*lock(&self.ends) {
             let followed = Followed::of(self.source, *end);

@@ -1,4 +1,4 @@
-//! Stores the results of judging: threats, examples and the [`ledger`](super::ledger).
+//! Persists the results of analysis: findings, examples and the [`ledger`](super::ledger).
 
 use super::ledger::Ledger;
 use super::message::{Copies, Durability};
@@ -17,64 +17,59 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use threat::{Classification, SourceId, Text, Threat};
 use tokio::sync::{mpsc, oneshot, watch};
 
-/// Seconds within which events of before a threat was closed may still come.
+/// The time for which events may still be in flight when a finding is closed, in seconds.
 const ON_THE_WAY: f64 = 60.0;
 
-/// Name of the checkpoint of the last job that a record holds.
+/// The checkpoint key that holds the last job of a record.
 pub const JOB: &str = "job";
 
-/// What is known of a job before it is judged.
+/// A job that awaits its verdicts.
 #[derive(Debug)]
 pub struct Job {
-    /// The source.
     pub source: Text,
-    /// What its events bear here.
+    /// The node-local ID of the source.
     pub id: SourceId,
-    /// From which offset of it to which the job has all events that this node may judge.
+    /// The source range. The job holds all events in it that this node owns.
     pub range: (u64, u64),
-    /// The workload of each event that is dealt, and where it begins in the source; by batch.
+    /// The workload and source offset of each dispatched event, by batch.
     pub events: Vec<Vec<(u32, u64)>>,
-    /// What its sender wants.
     pub durability: Durability,
-    /// What was judged before, when some of it came again: its copies may be missing.
+    /// Earlier results for retried events, whose replication may have failed.
     pub copies: Copies,
-    /// Tells the sender.
     pub tell: oneshot::Sender<Result<(), String>>,
 }
 
-/// A job whose verdicts are on this disk.
+/// A job whose verdicts are durable on this node.
 #[derive(Debug)]
 pub struct Judged {
-    /// What other nodes may have to keep.
+    /// The data to replicate.
     pub copies: Copies,
-    /// What its sender wants.
     pub durability: Durability,
-    /// Tells the sender.
     pub tell: oneshot::Sender<Result<(), String>>,
 }
 
-/// What stands behind the threats actor of a node of a cluster.
+/// Commits the output of the findings actor on a cluster node and completes the jobs.
 pub struct Keeper {
     ledger: Arc<Ledger>,
     threats: Arc<Replication>,
     state: Mutex<State>,
     judged: mpsc::Sender<Judged>,
     threads: Threads,
-    /// The last job whose verdicts are on disk.
+    /// The last job whose verdicts are durable.
     recorded: watch::Sender<u64>,
-    /// Events whose verdicts are.
+    /// The number of events with durable verdicts.
     events: AtomicU64,
 }
 
 struct State {
     commits: Commits,
-    /// Jobs that are dealt, each with those that came after it and have nothing to be judged.
+    /// Dispatched jobs, each with the empty jobs queued behind it.
     jobs: BTreeMap<u64, (Job, Vec<Judged>)>,
 }
 
 impl Keeper {
-    /// Writes to the ledger's store, and findings to `output`; jobs that are on disk go to
-    /// `judged`.
+    /// Creates a writer that commits to the ledger's store, writes findings to `output` and sends
+    /// durable jobs to `completed`.
     pub fn new(
         ledger: Arc<Ledger>,
         threats: Arc<Replication>,
@@ -91,33 +86,33 @@ impl Keeper {
         Self { ledger, threats, state, judged, threads, recorded, events }
     }
 
-    /// Events that were judged here since the start.
+    /// Returns the number of events analyzed since startup.
     pub fn judged(&self) -> u64 {
         self.events.load(Relaxed)
     }
 
-    /// Continues with threats that an earlier process reported.
+    /// Restores the findings that an earlier process reported.
     pub fn resume(&self, known: &[Threat]) {
         self.state().commits.feed.resume(known);
     }
 
-    /// Tells of the last job whose verdicts are on disk.
+    /// Subscribes to the number of the last durable job.
     pub fn recordings(&self) -> watch::Receiver<u64> {
         self.recorded.subscribe()
     }
 
-    /// Returns when the verdicts of all jobs up to this one are on disk.
+    /// Waits until all jobs up to `number` are durable.
     pub async fn recorded(&self, number: u64) {
-        // It is never closed while this is here.
+        // The channel cannot close while `self` is alive.
         let _closed = self.recorded.subscribe().wait_for(|done| *done >= number).await.is_err();
     }
 
-    /// Takes note of a job before its batches are dealt.
+    /// Registers a job before its batches are dispatched.
     pub fn expect(&self, number: u64, job: Job) {
         self.state().jobs.insert(number, (job, Vec::new()));
     }
 
-    /// Takes a job of which nothing is left to be judged: it is done after all those before it.
+    /// Queues a job that has no events left to analyze. It completes after all earlier jobs.
     pub async fn follow(&self, judged: Judged) {
         let alone = {
             let mut state = self.state();
@@ -134,7 +129,7 @@ impl Keeper {
 
     async fn hand_on(&self, judged: impl IntoIterator<Item = Judged>) {
         for judged in judged {
-            // Whoever takes these is gone when the node ends; then nobody is told.
+            // The receiver is only gone during shutdown.
             let _ending = self.judged.send(judged).await.is_err();
         }
     }
@@ -143,7 +138,8 @@ impl Keeper {
         self.state.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    /// Shares the threats that a record changed, by job. They are on this disk when it returns.
+    /// Merges the findings that a record changed into the replicated set and returns them by job.
+    /// They are durable locally on return.
     async fn share(&self, record: &Record) -> Result<Vec<Vec<threats::Record>>, Error> {
         let shared: Vec<Vec<threats::Record>> = {
             let state = self.state();
@@ -160,7 +156,7 @@ impl Keeper {
         let closed: Vec<threats::Record> =
             known.filter(|record| record.status() == Status::Closed).collect();
         match self.threats.fold(shared.iter().flatten().cloned().collect()).await {
-            // What finds no room is told with the answer, for which all are folded again.
+            // A capacity error reaches the sender later, when the replicator merges these again.
             Ok(()) | Err(replication::Error::NotTaken { .. }) => {}
             Err(error) => return Err(Error::Storage(error.to_string())),
         }
@@ -170,8 +166,8 @@ impl Keeper {
         Ok(shared)
     }
 
-    /// Opens a threat again that goes on after somebody closed it: what was done did not stop it,
-    /// and nobody would look. A false positive stays closed.
+    /// Reopens a closed finding whose activity continues, since it would otherwise go unnoticed. A
+    /// false positive stays closed.
     async fn reopen(&self, before: &threats::Record) {
         let Some(record) = self.threats.get(before.id) else { return };
         let Some(handling) = record.handling() else { return };
@@ -201,24 +197,25 @@ impl Keeper {
             let (mut ledgers, mut names) = (Vec::new(), BTreeMap::new());
             for (job, accounted) in split(state.jobs_of(&record), &record.accounted) {
                 let ledger = writing.added(job, accounted).map_err(failed)?;
-                // What is accounted for already was counted by others.
+                // Events already in the ledger were counted by another node.
                 let source = accounted.first().filter(|_| !ledger.is_empty()).map(|a| a.source);
                 names.extend(source.map(|id| (id, job.source.to_string())));
                 ledgers.push(ledger);
             }
             record.hours.retain(|(source, ..), _| names.contains_key(source));
-            // A job is no position to go on from.
+            // A job number is not a resume position.
             record.checkpoints.clear();
             let name = |id| names.get(&id).cloned().unwrap_or_default();
             (state.commits.of(record, ledgers.concat(), name)?, ledgers)
         };
-        // A job that came again, all of it, changes nothing. Jobs are dealt while the disk works.
+        // A fully duplicate job changes nothing. The state lock is released here, so dispatch
+        // continues during the commit.
         if !(commit.ledger.is_empty() && commit.threats.is_empty()) {
             writing.commit(&commit).map_err(failed)?;
         }
         drop(writing);
         self.events.fetch_add(events, Relaxed);
-        // Only now: what follows a job is done after it.
+        // Remove the jobs only after the commit, so that their followers complete after them.
         let Some(number) = number else { return Ok(Vec::new()) };
         let jobs = {
             let mut state = self.state();
@@ -239,21 +236,21 @@ impl Keeper {
 }
 
 impl State {
-    /// Puts the batches of a record into the order of their jobs: those of one message were dealt
-    /// by time. No two jobs of a record have the same source.
+    /// Sorts a record's batches into job order, since those of one message were dispatched by time.
+    /// No two jobs of a record share a source.
     fn arrange(&self, record: &mut Record) {
         let places: BTreeMap<_, _> = self.jobs_of(record).map(|job| job.id).zip(0..).collect();
         record.accounted.sort_by_key(|batch| places.get(&batch.source).copied());
     }
 
-    /// The jobs of a record, in their order.
+    /// Returns the jobs of a record, in order.
     fn jobs_of(&self, record: &Record) -> impl Iterator<Item = &Job> {
-        // Without a number it is of none.
+        // A record without a job number matches no jobs.
         self.jobs.range(..=number(record).unwrap_or_default()).map(|(_, (job, _))| job)
     }
 }
 
-/// The batches of each job among those of a record: they come in the order of the jobs.
+/// Pairs each job with its batches, which must be in job order.
 fn split<'a>(
     jobs: impl Iterator<Item = &'a Job>,
     mut accounted: &'a [Accounted],
@@ -265,13 +262,13 @@ fn split<'a>(
     })
 }
 
-/// The number of the last job that a record is of.
+/// Returns the number of the last job in a record.
 fn number(record: &Record) -> Option<u64> {
     let number = record.checkpoints.get(JOB)?.as_slice().try_into().ok()?;
     Some(u64::from_le_bytes(number))
 }
 
-/// The verdicts of a job that became part of threats, by its batches.
+/// Returns the verdicts of a job that were merged into findings.
 fn found(job: &Job, accounted: &[Accounted]) -> Vec<Found> {
     let batches = job.events.iter().zip(accounted);
     let found = batches.flat_map(|(events, accounted)| {
@@ -283,7 +280,7 @@ fn found(job: &Job, accounted: &[Accounted]) -> Vec<Found> {
     found.collect()
 }
 
-/// The keeper as a port.
+/// Adapts a [`VerdictWriter`] to the recorder port.
 #[derive(Clone)]
 pub struct Shared(pub Arc<Keeper>);
 
@@ -292,7 +289,7 @@ impl Recorder for Shared {
         let this = Arc::clone(&self.0);
         Box::pin(async move {
             this.state().arrange(&mut record);
-            // Before the ledger, which says that they are there.
+            // Findings first: a ledger entry implies that its findings are stored.
             let shared = this.share(&record).await?;
             let judged = {
                 let this = Arc::clone(&this);

@@ -1,7 +1,7 @@
-//! The ledger of a node: which ranges of which sources have verdicts, from any node.
+//! The ledger records which ranges of which sources have verdicts, from any node.
 //!
-//! It is kept by source and workload. Everything before its end has a verdict: events that are sent
-//! again after a lost answer are recognised by their offset and counted once.
+//! It is keyed by source and workload. Everything before its end offset has a verdict, so events
+//! that are retried after a lost response are recognized and counted once.
 
 use super::keeper::Job;
 use actors::detection::recorder::Accounted;
@@ -17,51 +17,51 @@ pub struct Ledger {
     writing: Mutex<()>,
 }
 
-/// The right to write to the ledger. While somebody has it nobody else adds to it: what was read
-/// still holds when it is committed.
+/// Exclusive write access to the ledger. Anything read under the guard is still valid at commit
+/// time.
 pub struct Writing<'a> {
     store: &'a Store,
     _alone: MutexGuard<'a, ()>,
 }
 
-/// What a source's events of one workload are kept under.
+/// Returns the ledger key of a workload and source.
 pub(super) fn ledger_name(workload: u32, source: &str) -> String {
     format!("{workload}/{source}")
 }
 
 impl Ledger {
-    /// The one in this store, which nobody else writes to.
+    /// Creates the ledger of `store`. It must be the only writer of ledger entries.
     pub fn new(store: Arc<Store>) -> Self {
         Self { store, writing: Mutex::default() }
     }
 
-    /// Up to where a source's events of a workload have verdicts on this disk.
+    /// Returns the offset up to which a source's events in a workload have local verdicts.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn end(&self, workload: u32, source: &str) -> Result<u64, store::Error> {
         self.store.view()?.ledger_end(&ledger_name(workload, source))
     }
 
-    /// The latest entries of a source's events of a workload, in order.
+    /// Returns the latest entries of a workload and source, in order.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn latest(&self, workload: u32, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
         Ok(self.store.view()?.ledger(&ledger_name(workload, source))?.entries)
     }
 
-    /// Waits until nobody else writes to it.
+    /// Acquires exclusive write access.
     pub fn writing(&self) -> Writing<'_> {
-        // The disk has all of a commit or nothing, also when somebody panicked.
+        // Commits are atomic, so poisoning is harmless.
         let alone = self.writing.lock().unwrap_or_else(PoisonError::into_inner);
         Writing { store: &self.store, _alone: alone }
     }
 
-    /// Stores entries of other nodes, on disk when it returns.
+    /// Durably stores entries from other nodes.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn keep(&self, told: Vec<LedgerEntry>) -> Result<(), store::Error> {
         let writing = self.writing();
         let ledger = writing.clipped(told)?;
@@ -74,16 +74,16 @@ impl Ledger {
 
 impl Writing<'_> {
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn commit(&self, commit: &Commit) -> Result<(), store::Error> {
         self.store.commit(commit).map(drop)
     }
 
-    /// What a job adds to the ledger, by its batches: an entry for each workload of which it has
-    /// events that are not accounted for. Others may have told of some while they were judged.
+    /// Returns the entries that a job adds: one for each workload with events that are not yet in
+    /// the ledger. Peers may have replicated some of the events during analysis.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub fn added(
         &self,
         job: &Job,
@@ -106,7 +106,7 @@ impl Writing<'_> {
                 };
                 if *offset >= entry.start {
                     entry.events += 1;
-                    // Threats are few, and in order.
+                    // The list is short and sorted.
                     entry.threats += u64::from(accounted.threats.contains(&row));
                 }
             }
@@ -116,13 +116,13 @@ impl Writing<'_> {
         Ok(new.map(|entry| LedgerEntry { verdicts, ..entry }).collect())
     }
 
-    /// What entries of other nodes say that the ledger in a store does not have yet.
+    /// Trims replicated entries to the ranges that the local ledger lacks.
     ///
-    /// An entry that reaches into what is known is of events that were judged twice: their sender
-    /// had no answer and came again with more. Both ranges count all events between the same
-    /// offsets, since parts of requests begin alike for all owners (see [`super::split::parts`]);
-    /// so what is known of them from there on is taken off. A node that judged them piece by piece
-    /// tells all pieces.
+    /// An overlapping entry covers events that were analyzed twice, because their sender got no
+    /// response and retried with more data. Request parts start at the same offsets for all owners
+    /// (see [`super::split::parts`]), so both entries count the same events in the overlap and the
+    /// local count can be subtracted. A node that analyzed the events in several pieces sends all
+    /// of them.
     fn clipped(&self, mut entries: Vec<LedgerEntry>) -> Result<Vec<LedgerEntry>, store::Error> {
         entries.sort_by(|a, b| (&a.source, a.start, a.end).cmp(&(&b.source, b.start, b.end)));
         let (view, mut left) = (self.store.view()?, Vec::with_capacity(entries.len()));
@@ -141,13 +141,13 @@ impl Writing<'_> {
     }
 }
 
-/// What is known of a source, by workload: one sum for each.
+/// Returns one summary entry per workload for a source.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub fn known(view: &View, source: &str) -> Result<Vec<LedgerEntry>, store::Error> {
     let mut sums = Vec::new();
-    // Looked up by name: a node knows more sources than there are workloads.
+    // Look up by key, since there are more sources than workloads.
     for workload in 0..WORKLOADS as u32 {
         let name = ledger_name(workload, source);
         if view.ledger_end(&name)? == 0 {
@@ -167,7 +167,7 @@ pub fn known(view: &View, source: &str) -> Result<Vec<LedgerEntry>, store::Error
     Ok(sums)
 }
 
-/// What lies behind the `end` of what is known, by the last of some entries that were told.
+/// Returns the part of the last `remote` entry that lies beyond the local `end`.
 fn behind(end: u64, known: &[LedgerEntry], told: &[LedgerEntry]) -> LedgerEntry {
     let within = |offset: u64| known.iter().any(|k| k.start < offset && offset < k.end);
     let mut first = told.len() - 1;
@@ -181,7 +181,7 @@ fn behind(end: u64, known: &[LedgerEntry], told: &[LedgerEntry]) -> LedgerEntry 
     LedgerEntry {
         start: end,
         events: all.0.saturating_sub(events),
-        // Two nodes need not find the same.
+        // Two nodes may produce different findings for the same events.
         threats: all.1.saturating_sub(threats),
         ..told[told.len() - 1].clone()
     }

@@ -1,13 +1,16 @@
-//! Events over several nodes: whoever takes bytes of a source decodes them and hands each event to
-//! the node that owns its entity; that judges it, keeps the verdict, has copies of it placed, and
-//! answers. What is acknowledged has a verdict as durable as was asked.
+//! The distributed data path.
+//!
+//! The node that receives a source's bytes decodes them and forwards each event to the node that
+//! owns its entity. The owner scores the event, persists and replicates the verdict, and replies.
+//! An acknowledged event has a verdict with the requested durability.
 //!
 //! ```text
-//! sender ─Append─> ingest ─Part─> engine ──> detection ──> keeper ──> placing ─Keep─> other nodes
-//!        <─how far─        <─judged──────────────────────────────────────┘
+//! sender ─Append─> ingest ─Part─> engine ─> detection ─> verdict writer ─Replicate─> peers
+//!        <─offset─        <─Analyzed───────────────────────────┘
 //! ```
-//! Everything on the way is bounded, and what is full holds back what comes before it, up to the
-//! sender. Each request may be repeated: what was judged before is known by its offset.
+//!
+//! Every queue is bounded, so backpressure reaches the sender. Requests are idempotent: events that
+//! already have a verdict are recognized by their offset.
 
 pub mod accounting;
 pub mod adapters;
@@ -71,14 +74,14 @@ use store::Store;
 use threat::{EventBatch, Text, ThreatId};
 use tokio::sync::{Semaphore, mpsc, oneshot};
 
-/// The data path of a node: answers on the data lane once it runs.
+/// A node's data path. It serves the data lane once it is running.
 pub struct DataPath {
     running: OnceLock<Running>,
     appends: Semaphore,
     stats: Arc<IngestStats>,
 }
 
-/// Why events cannot be analyzed at the moment.
+/// The error returned while events temporarily cannot be analyzed.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
 pub struct Unavailable(String);
@@ -98,31 +101,27 @@ struct Running {
     threads: Threads,
 }
 
-/// What a data path needs to run.
+/// The dependencies of a [`DataPath`].
 pub struct Needs {
-    /// The actors' parts but for the recorder, which the data path brings.
+    /// The data path replaces the recorder in these with its own.
     pub parts: Parts,
-    /// Where verdicts are kept.
     pub store: Arc<Store>,
-    /// Where findings are told, if anywhere.
+    /// Receives findings, if set.
     pub output: Option<Output>,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// The cluster.
     pub view: Arc<dyn ClusterView>,
-    /// The threats that all nodes share.
+    /// The replicated findings.
     pub threats: Arc<Replication>,
-    /// Where spans go.
     pub traces: Traces,
-    /// What else the node does with others, for its tree of actors.
+    /// The remaining children of the `cluster` branch.
     pub services: Vec<Service>,
-    /// Makes new models.
+    /// The children of the `learning` branch.
     pub learning: [Service; LEARNING.len()],
-    /// Answers people and programs, and tells them what is found.
+    /// The children of the `edge` branch.
     pub edge: [Service; EDGE.len()],
-    /// How often what detection remembers of entities is taken and sent on.
+    /// The interval between entity state checkpoints.
     pub checkpoint_every: Duration,
-    /// How much processor time this process has used.
+    /// Returns the CPU time used by this process.
     pub processor_time: fn() -> Duration,
 }
 
@@ -133,11 +132,11 @@ impl Default for DataPath {
 }
 
 impl DataPath {
-    /// Runs all actors of the node until it is dropped or one gives up. Before and after, what is
-    /// asked is refused.
+    /// Runs the node's actors until the future is dropped or a failure escalates. Requests are
+    /// rejected before and after.
     ///
     /// # Errors
-    /// When an actor gives up or the disk fails: the node has to end.
+    /// Fails if an actor failure escalates or the disk fails. The node must then exit.
     pub fn run(self: Arc<Self>, needs: Needs) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move {
             let Needs { mut parts, store, output, fabric, view, threats, services, .. } = needs;
@@ -211,15 +210,15 @@ impl DataPath {
         })
     }
 
-    /// Answers requests until the supervision tree gives up.
+    /// Serves requests until the supervision tree terminates.
     async fn serve(&self, running: Running, mut node: Node) -> Result<(), Error> {
-        // It runs once.
+        // `run` is called only once.
         let _ = self.running.set(running);
         let _panicked = (&mut node.ended).await.is_err();
         Err(Error::Ended(node.why_ended()))
     }
 
-    /// Where the actors of this node are listed, once they run.
+    /// Returns the actor directory, once the node is running.
     pub fn directory(&self) -> Option<&Directory> {
         Some(&self.running.get()?.ingest.engine.directory)
     }
@@ -243,11 +242,11 @@ impl DataPath {
         Ok(self.running()?.ingest.rules.now())
     }
 
-    /// Sends batches that this node has decoded to the owners of their events, and waits for the
-    /// verdicts. Each batch comes with the offset before it in `stream`.
+    /// Sends locally decoded batches to the owners of their events and waits for the verdicts. Each
+    /// batch is paired with its start offset in `stream`.
     ///
     /// # Errors
-    /// When an owner stays unavailable. The same batches may be sent again.
+    /// Fails if an owner stays unavailable. The same batches can safely be retried.
     pub async fn analyze(
         &self,
         stream: &Text,
@@ -376,7 +375,7 @@ impl Running {
     }
 
     async fn keep(&self, copies: message::Copies) -> DataResponse {
-        // Before the ledger, which says that they are there.
+        // Findings first: a ledger entry implies that its findings are stored.
         if let Err(error) = self.threats.fold(copies.threats).await {
             return DataResponse::Refused(error.to_string());
         }
@@ -427,7 +426,7 @@ impl Running {
         }
     }
 
-    /// All that this process has used, by the events that it judged.
+    /// Returns the process's total CPU time per analyzed event, in microseconds.
     fn core_micros(&self) -> Option<f64> {
         let events = self.keeper.judged();
         let used = (self.processor_time)().as_secs_f64();
@@ -463,7 +462,7 @@ impl Running {
             Err(error) => return DataResponse::Refused(format!("{error}")),
         };
         let (store, depth) = (Arc::clone(&self.store), Depth { budget, verify });
-        // The work goes on when its asker is gone, and keeps its room until then.
+        // The work continues if the caller goes away, so it owns the permit.
         let work = move || (explain(&store, id, &depth), room).0;
         match self.threads.wait(work).await {
             Ok(Ok(explained)) => DataResponse::Explained(explained),

@@ -15,31 +15,28 @@ use store::{EntityState, LedgerEntry};
 use threat::exception::{ExceptionId, Hidden};
 use threat::{Event, EventBatch, Example, HourCounts, IntakeCounts, Text, ThreatId, codec};
 
-/// The format of the messages.
+/// The wire format version.
 const VERSION: u8 = 2;
 
-/// What has to be true before a sender hears that its events are taken.
+/// The guarantee that an acknowledgement gives to the sender.
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize,
 )]
 #[serde(rename_all = "snake_case")]
 pub enum Durability {
-    /// Their verdicts are on the disk of the node that judged them. The loss of that disk loses
-    /// them.
+    /// The verdicts are on the disk of the node that produced them, and are lost with that disk.
     #[default]
     Local,
-    /// They are on the disks of a majority of its region's nodes. The loss of the region loses
-    /// them.
+    /// The verdicts are on a majority of that region's nodes, and are lost with the region.
     Region,
-    /// They are in another region, too.
+    /// The verdicts are also in another region.
     Global,
 }
 
 impl Durability {
-    /// All, the weakest first.
+    /// All classes, weakest first.
     pub const ALL: [Self; 3] = [Self::Local, Self::Region, Self::Global];
 
-    /// Its name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Local => "local",
@@ -61,147 +58,136 @@ impl std::str::FromStr for Durability {
 /// A request on the data lane.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum DataRequest {
-    /// Bytes of a source, which follow.
+    /// Appends the payload to a source.
     Append {
-        /// The source: the same name is the same log.
+        /// The name that identifies the log.
         source: Text,
-        /// What an acknowledgement promises.
         durability: Durability,
-        /// How to read it; a node has no year of its own for dates that have none.
+        /// Parser options, including the year to assume for dates without one.
         options: intake::Options,
-        /// Where the former answer says that it stands; nothing at its beginning.
+        /// The position from the previous response; `None` at the start of the source.
         at: Option<Box<intake::Checkpoint>>,
-        /// No bytes come after these.
+        /// Whether these are the source's final bytes.
         last: bool,
     },
-    /// Events for the node that owns their entities, which follow (see [`super::events`]).
+    /// Forwards the events in the payload to their owner (see [`super::events`]).
     Part {
-        /// Their source.
         source: Text,
-        /// What the answer promises.
         durability: Durability,
     },
-    /// Copies of verdicts of another node.
+    /// Stores copies of another node's verdicts.
     Keep(Copies),
-    /// What is known of a source.
+    /// Returns the ledger summary of a source.
     Ledger {
-        /// Its name.
         source: Text,
     },
-    /// A part of what an owner remembers of the entities of a workload.
+    /// Stores part of an entity checkpoint.
     Checkpoint(Box<Checkpoint>),
-    /// Which checkpoints the node has.
+    /// Returns the node's checkpoint versions.
     Held,
-    /// A part of the checkpoint that the node has of a workload.
+    /// Returns one page of a workload's checkpoint.
     Fetch {
-        /// The workload.
         workload: u32,
-        /// After this entry, by kind and key; from the beginning without.
+        /// The kind and key of the entry to start after.
         after: Option<(u8, u64)>,
     },
-    /// Which hours of which nodes the node knows counts of.
+    /// Returns digests of the node's hourly counts.
     HourHeads {
-        /// After this hour of this node; from the beginning without.
+        /// The hour and node to start after.
         after: Option<(i64, u64)>,
     },
-    /// What is known of these hours of these nodes.
+    /// Returns the counts for these hour and node pairs.
     Hours(Vec<(i64, u64)>),
-    /// What comes next.
+    /// Returns forecasts.
     Forecasts(Wanted),
-    /// Why a finding was reported, as far as this node judged it.
+    /// Explains the verdicts that this node produced for a finding.
     Explain {
-        /// The finding.
         id: ThreatId,
-        /// The budget that a change has to get under, as it is typed.
+        /// The false positive budget that a counterfactual must get under, in command-line syntax.
         budget: String,
-        /// Whether its verdicts are scored again.
+        /// Whether to score the verdicts again.
         verify: bool,
     },
-    /// The verdicts that this node keeps of a finding. Between nodes.
+    /// Returns this node's example verdicts for a finding. Used between nodes.
     Examples(ThreatId),
-    /// What exceptions have hidden of the verdicts of this node.
+    /// Returns the counts of this node's verdicts that exceptions suppressed.
     Hidden,
-    /// Whole records of several sources, which follow, to be judged in the order of their time.
-    /// Nodes of release `cd5ee86` refuse it.
+    /// Appends whole records of several sources, to be analyzed in time order. Nodes of release
+    /// `cd5ee86` reject it.
     Together {
-        /// What an acknowledgement promises.
         durability: Durability,
-        /// What follows.
+        /// The layout of the payload.
         pieces: Vec<Piece>,
     },
-    /// Events of several sources for the node that owns their entities, which follow.
+    /// Forwards events of several sources to their owner.
     Parts {
-        /// What the answer promises.
         durability: Durability,
-        /// Each source, with how many bytes are its events.
+        /// Each source, with its length in the payload.
         sources: Vec<(Text, u32)>,
     },
     /// Reads the node's copy of some [registers](super::registers). Between nodes.
     ReadRegisters {
-        /// The start of their names.
+        /// The name prefix.
         prefix: String,
     },
     /// Stores a register. Between nodes.
     WriteRegister(Register),
 }
 
-/// Records of one source among those of others.
+/// One source's section of a multi-source append.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Piece {
-    /// The source.
     pub source: Text,
-    /// How to read it.
     pub options: intake::Options,
-    /// Where it stands.
+    /// The position from the previous response.
     pub at: Option<Box<intake::Checkpoint>>,
-    /// How many bytes they are.
+    /// The length in the payload, in bytes.
     pub length: u32,
 }
 
-/// The events of one source that one node owns, in its order.
+/// The events of one source that one node owns, in source order.
 pub type Share = (Text, Vec<Batch>);
 
-/// A part of what an owner remembers of the entities of a workload.
+/// Part of a workload's entity checkpoint.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Checkpoint {
-    /// The workload.
     pub workload: u32,
-    /// Under which epoch it is owned.
+    /// The ownership epoch.
     pub epoch: u64,
-    /// It holds what changed since this checkpoint of the epoch; all state when it is 0.
+    /// The checkpoint that this delta is based on, or 0 for the full state.
     pub after: u64,
-    /// Its own number; with an equal one it only says that nothing changed.
+    /// The checkpoint's number. It equals `after` if nothing changed.
     pub sequence: u64,
-    /// No more parts of it come.
+    /// Whether this is the checkpoint's final part.
     pub last: bool,
     /// The entries that changed.
     pub states: Vec<EntityState>,
 }
 
-/// Copies of what a node judged.
+/// The results of analysis that are replicated to other nodes.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Copies {
-    /// Ranges of sources, by source and workload, each of whose events has a verdict.
+    /// The source ranges, by workload, in which every event has a verdict.
     pub ledger: Vec<LedgerEntry>,
-    /// The threats that their verdicts are part of.
+    /// The findings that include those verdicts.
     pub threats: Vec<Record>,
 }
 
-/// Events of one batch whose entities have one owner.
+/// The events of one batch that have the same owner.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Batch {
-    /// The source's offset before it.
+    /// The source offset at which the batch starts.
     pub start: u64,
-    /// The source's offset after it.
+    /// The source offset at which the batch ends.
     pub end: u64,
     /// The events; `raw` points into `bytes`.
     pub events: Vec<Event>,
-    /// Their raw records.
+    /// The raw records.
     pub bytes: Vec<u8>,
 }
 
 impl Batch {
-    /// The batch that detection takes.
+    /// Converts this into a batch for detection.
     pub fn into_batch(self) -> EventBatch {
         EventBatch {
             events: self.events,
@@ -215,80 +201,80 @@ impl Batch {
 /// A response on the data lane.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum DataResponse {
-    /// What became of bytes.
+    /// The outcome of an append.
     Appended(Box<Appended>),
-    /// The events of a part are judged, and as durable as was asked.
+    /// The events have verdicts with the requested durability.
     Judged,
-    /// They may be judged, and are not as durable as was asked, for this reason.
+    /// The request is incomplete and can be retried. Events may have verdicts without the requested
+    /// durability.
     Waits(String),
-    /// This node may not act for all of them now; nothing was done.
+    /// This node does not hold a lease for all of the events. Nothing was done.
     NotOwner,
-    /// Copies are stored.
+    /// The data is stored.
     Kept,
-    /// What is known of a source, by workload.
+    /// The ledger summary of a source, by workload.
     Ledger(Vec<LedgerEntry>),
-    /// It was not done, and will not be.
+    /// The request failed permanently.
     Refused(String),
-    /// Up to which checkpoint, by epoch and number, the workload's state is here now.
+    /// The workload's resulting checkpoint version: epoch and sequence number.
     Stands(u64, u64),
-    /// The same of all workloads of which there is any.
+    /// The checkpoint version of each stored workload.
     Held(Vec<(u32, (u64, u64))>),
-    /// A part of a checkpoint.
+    /// One page of a checkpoint.
     Part(Box<Checkpoint>),
-    /// Hours of nodes, in order, with the sums of their counts.
+    /// Hour, node and sum of counts, in order.
     HourHeads(Vec<(i64, u64, u64)>),
-    /// What nodes counted.
+    /// The requested hourly counts.
     Hours(Vec<HourCounts>),
-    /// What comes next.
+    /// The requested forecasts.
     Forecasts {
-        /// Of each subject that is wanted.
+        /// One per requested subject.
         outlooks: Vec<Outlook>,
-        /// What an event has cost here so far, in microseconds of one core; nothing before there
-        /// were enough.
+        /// This node's CPU time per event, in microseconds; `None` until there are enough events.
         core_micros: Option<f64>,
-        /// Minutes that people worked on a threat; nothing before there were enough.
+        /// The median triage time; `None` until there are enough samples.
         minutes_per_threat: Option<f64>,
     },
-    /// Verdicts of a finding, explained.
+    /// The explained verdicts of a finding.
     Explained(Vec<Explained>),
-    /// Verdicts of a finding.
+    /// The example verdicts of a finding.
     Examples(Vec<Example>),
-    /// What exceptions have hidden.
+    /// The verdicts suppressed by each exception.
     Hidden(BTreeMap<ExceptionId, Hidden>),
-    /// All of each source is acknowledged.
+    /// Every source is fully acknowledged.
     Together(Vec<Appended>),
     /// The node's copy of some registers.
     Registers(Vec<Register>),
 }
 
-/// What became of bytes.
+/// The outcome of an append.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Appended {
-    /// Everything before this is acknowledged; to be handed back with the next bytes.
+    /// The acknowledged position, to be sent with the next request.
     pub at: Option<intake::Checkpoint>,
-    /// The source's counts up to there.
+    /// The source's counts up to that position.
     pub counts: IntakeCounts,
-    /// Some records that were set aside: line, reason, beginning.
+    /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// Events of these bytes by the node that judged them.
+    /// The number of events that each node analyzed for this request.
     pub judged_by: Vec<(u64, u64)>,
-    /// Why not everything is acknowledged that could be.
+    /// The reason for a partial acknowledgement.
     pub waits: Option<String>,
 }
 
-/// Some records that a decoder set aside: line, reason, beginning.
+/// Returns a sample of the decoder's quarantined records: line, reason and excerpt.
 pub fn set_aside(decoder: &intake::Decoder) -> Vec<(u64, String, String)> {
     let kept = decoder.quarantine().kept.iter().take(SHOWN);
     kept.map(|q| (q.position.line, q.reason.to_string(), q.excerpt.to_string())).collect()
 }
 
-/// Why bytes are no message.
+/// A failure to encode or decode a message.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The head, or what is behind it.
+    /// The header or payload is invalid.
     #[error(transparent)]
     Framing(#[from] framing::Error),
-    /// More events than a message has.
+    /// The message has too many events.
     #[error("{0} events, and a message has at most {PART_EVENTS}")]
     Events(usize),
 }
@@ -299,15 +285,15 @@ impl From<codec::Error> for Error {
     }
 }
 
-/// Bytes of a typed event, roughly: so much room is made before a message is written.
+/// The approximate size of an encoded event, for preallocation.
 const EVENT_BYTES: usize = 160;
 
-/// The bytes of a request; `raw` goes behind it.
+/// Encodes a request, followed by the payload `raw`.
 pub fn encode(ask: &DataRequest, raw: &[u8]) -> Result<Vec<u8>, Error> {
     Ok(framing::encode(VERSION, ask, raw)?)
 }
 
-/// The bytes of the request to an owner.
+/// Encodes the request that forwards one source's events to an owner.
 pub fn encode_part(
     source: &Text,
     durability: Durability,
@@ -320,7 +306,7 @@ pub fn encode_part(
     Ok(out)
 }
 
-/// The same with events of several sources.
+/// Encodes the request that forwards several sources' events to an owner.
 pub fn encode_parts(
     durability: Durability,
     all: &[(&Text, Vec<Portion<'_>>)],
@@ -334,7 +320,7 @@ pub fn encode_parts(
     encode(&DataRequest::Parts { durability, sources }, &bytes)
 }
 
-/// The events behind a request to an owner.
+/// Decodes the payload of a request to an owner.
 pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<Share>, Error> {
     let (all, mut count) = (bytes.len(), 0);
     let share = |(source, length): (Text, u32)| {
@@ -346,18 +332,18 @@ pub fn decode_shares(sources: Vec<(Text, u32)>, mut bytes: &[u8]) -> Result<Vec<
     sources.into_iter().map(share).collect()
 }
 
-/// The request of such bytes, and what lies behind it.
+/// Decodes a request and returns it with its payload.
 pub fn decode(bytes: &[u8]) -> Result<(DataRequest, &[u8]), Error> {
     Ok(framing::decode(VERSION, bytes)?)
 }
 
-/// The bytes of an answer.
+/// Encodes a response.
 pub fn encode_told(told: &DataResponse) -> Vec<u8> {
-    // Only a value over the limit has none, and an answer never is.
+    // Encoding only fails above the size limit, which no response reaches.
     codec::encode(VERSION, told).unwrap_or_default()
 }
 
-/// The answer of such bytes.
+/// Decodes a response.
 pub fn decode_told(bytes: &[u8]) -> Result<DataResponse, Error> {
     Ok(codec::decode(VERSION, bytes)?)
 }

@@ -68,7 +68,8 @@ fn format_error(error: impl ToString) -> Error {
     Error::Format(error.to_string())
 }
 
-/// Not `Refused`, which is how an earlier release responds and counts towards the majority.
+/// Converts an error to a response. It avoids `Refused`, which earlier releases return and which
+/// counts towards the majority.
 fn failure(error: Error) -> DataResponse {
     DataResponse::Waits(error.to_string())
 }

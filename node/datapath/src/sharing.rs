@@ -1,26 +1,25 @@
-//! Threats of this node's detection as records that all nodes share.
+//! Converts local findings into replicated records whose verdict counts are idempotent.
 //!
-//! A record counts verdicts by log and workload, as the ledger does, since one node at a time
-//! judges the events of a workload. Most threats are of an entity in one of them; what an account
-//! does is seen in several. A count says how many verdicts lie before an offset of the log, whoever
-//! judged them, and of two counts the one that reaches farther holds. So whoever judges goes on
-//! from what is known here: of what it found it adds what lies behind the known offset, and nothing
-//! else.
+//! Like the ledger, a record counts verdicts per source and workload, since a workload has one
+//! owner at a time. Most findings fall into one workload; those of an account can span several. A
+//! count is the number of verdicts before a source offset, regardless of which node produced them,
+//! and the count with the greater offset wins a merge. An owner therefore starts from the known
+//! count and adds only its verdicts beyond the known offset.
 //!
-//! A later owner often judges events again, together with new ones: the answer to their sender got
-//! lost with the former owner, and the sender came again with a longer log. What the former owner
-//! told of them may have come here without its ledger. Its offset cuts the new batch then, and each
-//! verdict counts once. Had nothing come, the later owner would count the same events from where
-//! both began, and reach farther.
+//! A new owner often analyzes old events again together with new ones, because the response was
+//! lost with the previous owner and the sender retried with more data. The previous owner's count
+//! may have arrived without its ledger entry. Its offset then splits the new batch, and each
+//! verdict counts once. If the count did not arrive, the new owner counts the same events from the
+//! same start and reaches a greater offset.
 //!
-//! What was acknowledged before that it has to know. Others are told of threats ten times a second,
-//! and of those above class `local` before the sender is, which is sooner than anybody takes over.
-//! What an owner acknowledged by class `local` while it was cut off is known to nobody else: the
-//! later count leaves it out, and holds.
+//! The new owner must know the counts of acknowledged events. Findings are replicated ten times a
+//! second, and before the acknowledgement for classes above `local`; both are faster than a
+//! takeover. Verdicts that a partitioned owner acknowledged as `local` are unknown to other nodes,
+//! so the later count omits them and wins.
 //!
-//! Nothing is kept here from job to job: records are joined with what all nodes share before the
-//! next job's are made. They are on this disk before the ledger says that their events are judged.
-//! A node that ends in between judges them again, and adds nothing.
+//! This module has no state: one job's records are merged before the next job's are built. They are
+//! durable before the ledger marks their events as analyzed. A node that crashes in between
+//! analyzes the events again and adds nothing.
 
 use cluster::replication::Replication;
 use regions::threats::{Count, Record};
@@ -28,23 +27,22 @@ use std::collections::BTreeMap;
 use threat::entity::hash_bytes;
 use threat::{Threat, ThreatId};
 
-/// Before a workload's number in the name of its part of a log. Parts had the ids of nodes, or 0,
-/// in former versions: what those counted is of other events, and stays beside it.
+/// Added to a workload's number to form its segment ID. Earlier releases used node IDs or 0 as
+/// segment IDs; their counts cover other events and must stay separate.
 const WORKLOAD: u64 = 1 << 32;
 
-/// A verdict that became part of a threat.
+/// A verdict that was merged into a finding.
 #[derive(Clone, Copy, Debug)]
 pub struct Found {
-    /// The threat.
     pub threat: ThreatId,
-    /// The workload of its event.
+    /// The workload of the event.
     pub workload: u32,
-    /// Where the event begins in its source.
+    /// The source offset of the event.
     pub offset: u64,
 }
 
-/// The records of threats that a job changed, which goes up to `end` of `source`; `found` are the
-/// job's own verdicts on them.
+/// Builds the records of the findings changed by a job that ends at offset `end` of `source`.
+/// `hits` are the job's own verdicts.
 pub fn records(
     threats: &[Threat],
     found: &[Found],
@@ -72,7 +70,7 @@ pub fn records(
     threats.iter().filter_map(record).collect()
 }
 
-/// What is counted up to `end`, by what was known and the offsets of what was found.
+/// Extends a count to `end`, adding the hits that it does not cover yet.
 fn grown(known: Count, found: &[u64], end: u64) -> Count {
     let new = found.iter().filter(|offset| **offset >= known.offset).count() as u64;
     Count { offset: known.offset.max(end), verdicts: known.verdicts + new, ..known }

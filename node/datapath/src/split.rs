@@ -1,4 +1,4 @@
-//! A batch of a source, cut into what each owner gets.
+//! Splits a source's batches by owner.
 
 use super::limits::{MESSAGE_BYTES, MESSAGE_WEIGHT, PART_BYTES, PART_EVENTS};
 use super::message::Batch;
@@ -7,67 +7,67 @@ use std::collections::BTreeMap;
 use threat::limits::BATCH_EVENTS;
 use threat::{Event, EventBatch};
 
-/// Where the events of a shard go.
+/// The destination of a shard's events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// To the node that owns it.
+    /// The owning node.
     To(u64),
-    /// Nowhere: they are judged.
+    /// The events already have verdicts.
     Done,
-    /// Nobody owns it.
+    /// The shard has no owner.
     Nobody,
 }
 
-/// Events of a batch that go to one node, in its order.
+/// The events of a batch that go to one node, in batch order.
 pub struct Portion<'a> {
     batch: &'a EventBatch,
     start: u64,
     end: u64,
-    /// Their places in the batch.
+    /// Indices into the batch.
     events: Vec<usize>,
-    /// Bytes of their raw records.
+    /// The total size of the raw records.
     bytes: usize,
 }
 
 impl<'a> Portion<'a> {
-    /// The source's offset before the batch, or before other batches without such events.
+    /// Returns the start offset. The range may include adjacent batches that have no events for
+    /// this node.
     pub const fn start(&self) -> u64 {
         self.start
     }
 
-    /// The source's offset after the batch, or after other ones.
+    /// Returns the end offset, which may likewise lie beyond the batch.
     pub const fn end(&self) -> u64 {
         self.end
     }
 
-    /// How many there are: never none.
+    /// Returns the number of events, which is never zero.
     #[allow(clippy::len_without_is_empty, reason = "it is never empty")]
     pub const fn len(&self) -> usize {
         self.events.len()
     }
 
-    /// Bytes of all raw records.
+    /// Returns the total size of the raw records.
     pub const fn bytes(&self) -> usize {
         self.bytes
     }
 
-    /// The events.
     pub fn events(&self) -> impl Iterator<Item = &'a Event> {
         self.events.iter().map(|place| &self.batch.events[*place])
     }
 
-    /// The raw record of one of them.
+    /// Returns the raw record of `event`.
     pub fn raw(&self, event: &Event) -> &'a [u8] {
         self.batch.raw(event)
     }
 
-    /// Copies of them, for this node's own detection.
+    /// Copies the events into a batch for local analysis.
     pub fn to_batch(&self) -> Batch {
         let mut events: Vec<Event> = self.events().cloned().collect();
         let mut bytes = Vec::with_capacity(self.bytes);
         for event in &mut events {
             let raw = self.batch.raw(event);
-            // Bounded by what a batch holds, far below this.
+            // The batch size limit is far below `u32::MAX`.
             event.raw.start = bytes.len() as u32;
             bytes.extend_from_slice(raw);
         }
@@ -75,11 +75,10 @@ impl<'a> Portion<'a> {
     }
 }
 
-/// The events of a batch that begins at `start`, by the node that they go to; `routes` has one for
-/// each shard.
+/// Splits a batch that begins at offset `start` by destination node. `routes` is indexed by shard.
 ///
 /// # Errors
-/// The first shard that nobody owns; nothing is handed out then.
+/// Returns the first shard that has no owner.
 pub fn split<'a>(
     batch: &'a EventBatch,
     start: u64,
@@ -103,17 +102,17 @@ pub fn split<'a>(
     Ok(portions)
 }
 
-/// The parts of a request, from one offset to another, whose events fit into one message whoever
-/// owns them.
+/// Divides a request into offset ranges that each fit into one message, even if one node owns all
+/// events.
 ///
-/// A request that comes again has the same parts, but for the last one, which may be longer. So
-/// what several owners say of the same events begins at the same offsets, and can be compared.
+/// A retried request has the same ranges, except that the last may be longer. Different owners'
+/// ledger entries for the same events therefore start at the same offsets and can be compared.
 pub fn parts(batches: &[(EventBatch, u64)]) -> Vec<(u64, u64)> {
     let mut parts: Vec<(u64, u64)> = Vec::new();
     let (mut bytes, mut events, mut weight) = (0, 0, 0);
     for (batch, start) in batches {
         let heavy: usize = batch.events.iter().map(intake::weight).sum();
-        // By what was before: a last batch may be longer when it comes again.
+        // Decide by the preceding batches, since the last batch may grow on a retry.
         let room = bytes < PART_BYTES
             && events + BATCH_EVENTS <= PART_EVENTS
             && bytes + batch.bytes.len() <= MESSAGE_BYTES
@@ -133,8 +132,8 @@ pub fn parts(batches: &[(EventBatch, u64)]) -> Vec<(u64, u64)> {
     parts
 }
 
-/// Puts portions of one source and owner together to a message for each of the parts, in order. A
-/// message speaks for all of its part.
+/// Groups the portions of one source and owner into one message per part, in order. Each message
+/// covers the whole range of its part.
 pub fn messages<'a>(portions: Vec<Portion<'a>>, parts: &[(u64, u64)]) -> Vec<Vec<Portion<'a>>> {
     let (mut messages, mut portions) = (Vec::new(), portions.into_iter().peekable());
     for (start, end) in parts {

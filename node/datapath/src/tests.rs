@@ -1,4 +1,4 @@
-//! Several nodes within one process that hand events to one another.
+//! Tests the data path with several nodes in one process.
 
 mod accounts;
 mod alike;
@@ -42,7 +42,7 @@ use tokio::sync::watch;
 use tokio::task::JoinHandle;
 use view::{Log, View};
 
-/// Shards of the tests' clusters; four make a workload.
+/// The number of shards in test clusters, four per workload.
 const SHARDS: usize = 32;
 
 struct Node {
@@ -52,7 +52,7 @@ struct Node {
 }
 
 impl Node {
-    /// Ends it like a process that is killed: nothing is told to anybody.
+    /// Simulates a crash: peers are not notified.
     async fn kill(self) {
         drop(self.gate);
         self.running.abort();
@@ -65,14 +65,14 @@ struct World {
     authority: authority::Made,
     folder: tempfile::TempDir,
     log: Log,
-    /// Events of the log that is sent which are acknowledged.
+    /// The number of acknowledged events in the log being sent.
     acknowledged: watch::Sender<u64>,
-    /// The models of its nodes.
+    /// The model bundle for all nodes.
     bundle: Option<Arc<Bundle>>,
 }
 
 impl World {
-    /// Workloads belong to the nodes in turn.
+    /// Assigns workloads to the nodes round-robin.
     fn new(nodes: &[(u64, &str)]) -> Self {
         let log = Log::default();
         {
@@ -177,7 +177,7 @@ impl World {
         Node { gate, threats, running: tokio::spawn(data.run(needs)) }
     }
 
-    /// Sends a log from where `sent` stands.
+    /// Sends a log, resuming from the position in `sent`.
     async fn send(&self, log: &[u8], to: &[u64], durability: Durability, sent: &mut Sent) -> bool {
         self.send_as("firewall", log, to, durability, sent).await
     }
@@ -212,7 +212,7 @@ impl World {
         sending.send(sent, read, told).await.is_ok()
     }
 
-    /// The store of a node that was ended, once its actors have let go of it.
+    /// Opens the store of a killed node, once its actors have released it.
     fn store(&self, node: u64) -> Store {
         for _ in 0..200 {
             match Store::open(&self.path(node)) {
@@ -223,8 +223,7 @@ impl World {
         panic!("node {node} does not end")
     }
 
-    /// Events with a verdict on the disks of these nodes, which have ended; each counted once,
-    /// however many nodes have it.
+    /// Counts the distinct events with a verdict in the stores of these stopped nodes.
     fn judged(&self, nodes: &[u64]) -> BTreeMap<String, u64> {
         let mut entries: BTreeMap<(String, u64), LedgerEntry> = BTreeMap::new();
         for node in nodes {
@@ -247,7 +246,7 @@ impl World {
     }
 }
 
-/// Failed logons from many hosts, of which one guesses.
+/// Generates failed logins from many hosts, one of which is brute-forcing.
 fn log(events: usize) -> Vec<u8> {
     let mut text = String::new();
     for n in 0..events {
@@ -264,7 +263,7 @@ fn log(events: usize) -> Vec<u8> {
     text.into_bytes()
 }
 
-/// Events of a log by the name of their ledger.
+/// Returns the expected event count by ledger key.
 fn expected(log: &[u8]) -> BTreeMap<String, u64> {
     let options = intake::Options { reference_year: 2026, ..intake::Options::default() };
     let mut decoder = intake::Decoder::new(threat::SourceId(0), options);
@@ -293,7 +292,7 @@ async fn events_are_judged_once_each_by_the_owner_of_their_entity() {
     assert_eq!((sent.counts.events, sent.counts.quarantined), (6_000, 0));
     assert_eq!(sent.judged_by.keys().copied().collect::<Vec<_>>(), [1, 2, 3]);
     assert_eq!(sent.judged_by.values().sum::<u64>(), 6_000);
-    // Again from the beginning, to another node: nothing is counted twice.
+    // Resending everything through another node counts nothing twice.
     assert!(world.send(&log, &[2], Durability::Local, &mut Sent::default()).await);
     let mut shared = Vec::new();
     for node in nodes {
@@ -301,7 +300,7 @@ async fn events_are_judged_once_each_by_the_owner_of_their_entity() {
         node.kill().await;
     }
     assert_eq!(world.judged(&[1, 2, 3]), expected(&log));
-    // The guessing host is a threat at its owner alone.
+    // Only its owner has a finding for the brute-forcing host.
     let threats = |node: u64| {
         let store = world.store(node);
         store.view().unwrap().threats(&store::Query::default()).unwrap()
@@ -309,14 +308,14 @@ async fn events_are_judged_once_each_by_the_owner_of_their_entity() {
     let all: Vec<threat::Threat> = (1..=3).flat_map(threats).collect();
     let guesses: Vec<_> = all.iter().filter(|t| t.entity.to_string() == "10.1.0.7").collect();
     assert_eq!(guesses.len(), 1, "{all:?}");
-    // What is shared of each threat counts its verdicts once, whatever came twice.
+    // The replicated findings count each verdict once, despite the duplicates.
     let counted = |t: &threat::Threat| (t.id, t.count);
     let shared: BTreeMap<_, u64> = shared.iter().map(|r| (r.id, r.verdicts())).collect();
     assert_eq!(shared, all.iter().map(counted).collect());
 }
 
-/// Kills node 2 once so many events are acknowledged of a log that is sent to node 1, and gives its
-/// workloads to node 3. Whether nothing of what only node 2 had is needed.
+/// Sends a log to node 1, kills node 2 once `after` events are acknowledged, and reassigns its
+/// workloads to node 3. Returns whether the survivors account for every event.
 async fn survives(regions: [&str; 3], durability: Durability, after: u64) -> bool {
     let world = World::new(&[(1, regions[0]), (2, regions[1]), (3, regions[2])]);
     let (one, two, three) = (world.start(1).await, world.start(2).await, world.start(3).await);
@@ -326,7 +325,7 @@ async fn survives(regions: [&str; 3], durability: Durability, after: u64) -> boo
     let sending = world.send(&log, &[1, 3], durability, &mut sent);
     let failing = async {
         acknowledged.wait_for(|events| *events >= after).await.unwrap();
-        // Somewhere within the next chunk.
+        // Crash at some point within the next chunk.
         tokio::time::sleep(Duration::from_millis(after % 97)).await;
         two.kill().await;
         tokio::time::sleep(Duration::from_millis(300)).await;
@@ -342,10 +341,10 @@ async fn survives(regions: [&str; 3], durability: Durability, after: u64) -> boo
     world.judged(&[1, 3]) == expected(&log)
 }
 
-/// Five chunks' worth.
+/// Five chunks of events.
 const EVENTS: u64 = 24_000;
 
-/// From before the first acknowledgement to after the last but one.
+/// Crash points, from before the first acknowledgement to after the second to last.
 const AFTER: [u64; 4] = [0, 4_000, 9_000, 19_000];
 
 #[tokio::test(flavor = "multi_thread")]
@@ -365,7 +364,7 @@ async fn what_was_acknowledged_globally_survives_a_region() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn what_was_acknowledged_locally_is_lost_with_its_node() {
-    // Or else the tests above would say nothing.
+    // Negative control for the tests above.
     assert!(!survives(["eu", "us", "ap"], Durability::Region, 9_000).await);
 }
 
@@ -378,7 +377,7 @@ async fn without_copies_nothing_above_local_is_acknowledged() {
     let mut sent = Sent::default();
     assert!(!world.send(&log, &[1], Durability::Global, &mut sent).await);
     assert_eq!(sent.counts.events, 0, "node 2 never ran");
-    // A region of one node is a majority of itself; and the other region comes.
+    // A single node is a majority of its region. Then the other region comes up.
     assert!(world.send(&log, &[1], Durability::Region, &mut sent).await);
     let two = world.start(2).await;
     let mut again = Sent::default();

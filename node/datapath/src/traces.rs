@@ -1,9 +1,9 @@
-//! What becomes of events, as spans of OpenTelemetry: taken at one node, judged at another, and
-//! told as a finding at all.
+//! OpenTelemetry spans for the path of events: ingested at one node, analyzed at another and
+//! published as a finding on all.
 //!
-//! A trace follows the events of one message to the owner of their entities. Its id is made of
-//! their log and of where they end in it. Each node knows both, so that nothing has to travel with
-//! the events, and nodes of former releases take part in what they do.
+//! A trace follows the events of one message to their owner. Its ID is derived from the source name
+//! and end offset. Every node knows both, so no trace context travels with the events, and the wire
+//! format stays compatible with earlier releases.
 
 use crate::adapters::collector::Collector;
 use actors::losses::Losses;
@@ -21,13 +21,13 @@ use threat::entity::hash_bytes;
 use threat::entropy::mix64;
 use threat::{Text, Timestamp};
 
-/// `[traces]` of a node's configuration.
+/// The `[traces]` section of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
-    /// A collector that takes OTLP over HTTP, such as `http://127.0.0.1:4318`.
+    /// The URL of an OTLP/HTTP collector, such as `http://127.0.0.1:4318`.
     pub endpoint: String,
-    /// The share of all traces that is sent, the same ones by all nodes with an equal share.
+    /// The sampling ratio. Nodes with the same ratio sample the same traces.
     #[serde(default = "all")]
     pub share: f64,
 }
@@ -37,10 +37,10 @@ fn all() -> f64 {
 }
 
 impl Settings {
-    /// Checks what can be checked without asking anybody.
+    /// Validates the settings without contacting the collector.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         let rest = ["http://", "https://"].iter().find_map(|way| self.endpoint.strip_prefix(way));
         if rest.is_none_or(str::is_empty) {
@@ -53,14 +53,14 @@ impl Settings {
     }
 }
 
-/// What is done with events.
+/// A traced stage of event processing.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// A node took them and had them judged.
+    /// A node received the events and had them analyzed.
     Ingest,
-    /// The owner of their entities judged them; their verdicts are as durable as was asked.
+    /// Their owner analyzed them, with the requested durability.
     Judge,
-    /// A node heard that they changed a finding, and told those who listen to it.
+    /// A node published the resulting change of a finding to its subscribers.
     Tell,
 }
 
@@ -74,12 +74,11 @@ impl Step {
     }
 }
 
-/// The events that a trace follows: the hash of their log's name, and their end in it.
+/// Identifies a trace by the hash of the source name and the events' end offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Followed(u64, u64);
 
 impl Followed {
-    /// Of a log, up to an offset.
     pub fn of(log: &Text, end: u64) -> Self {
         Self(hash_bytes(log.as_bytes()), end)
     }
@@ -89,28 +88,28 @@ impl Followed {
         u128::from(high) << 64 | u128::from(mix64(high ^ self.0) | 1)
     }
 
-    /// Of its first span, which all others know.
+    /// Returns the ID of the root span, which every node can derive.
     fn root(self) -> u64 {
         mix64(self.trace() as u64) | 1
     }
 }
 
-/// Sends spans, if somebody wants them.
+/// Emits spans, if tracing is configured.
 #[derive(Clone, Default)]
 pub struct Traces(Option<Arc<Sending>>);
 
 struct Sending {
     collector: Collector,
-    /// Trace ids whose higher half is at most this are sent.
+    /// A trace is sampled if the upper half of its ID is at most this.
     up_to: u64,
     clock: Arc<dyn Clock>,
-    /// Tells the spans of this node from those of others.
+    /// Distinguishes this node's span IDs from those of others.
     node: u64,
     scope: InstrumentationScope,
 }
 
 impl Traces {
-    /// To the collector of these settings, from a node.
+    /// Creates a node's tracer for the configured collector.
     pub fn to(
         settings: &Settings,
         node: &str,
@@ -127,12 +126,12 @@ impl Traces {
         })))
     }
 
-    /// The time at which something begins that may become a span.
+    /// Returns the start time for a span, if tracing is enabled.
     pub fn begin(&self) -> Option<Timestamp> {
         self.0.as_ref().map(|sending| sending.clock.wall())
     }
 
-    /// It has ended. `why` says why it failed.
+    /// Ends a span. `error` is the reason if the stage failed.
     pub fn end(
         &self,
         begun: Option<Timestamp>,
@@ -151,11 +150,11 @@ impl Traces {
         sending.send((step, 0), followed, times, counted, status);
     }
 
-    /// This node heard of changed findings.
+    /// Emits a span for each changed finding.
     pub fn told(&self, records: &[Record]) {
         let Some(sending) = &self.0 else { return };
         for record in records {
-            // Of several logs the one that was read farthest.
+            // Attribute it to the source with the greatest offset.
             let Some(count) = record.counts().iter().max_by_key(|count| count.offset) else {
                 continue;
             };
@@ -180,7 +179,7 @@ impl Sending {
         (followed.trace() >> 64) as u64 <= self.up_to
     }
 
-    /// `which` tells spans of one step from each other.
+    /// Exports a span. `discriminator` distinguishes spans of the same stage.
     fn send(
         &self,
         (step, which): (Step, u64),
@@ -215,7 +214,7 @@ impl Sending {
 }
 
 fn time(at: Timestamp) -> SystemTime {
-    // No clock here is before 1970.
+    // Clamp times before 1970.
     SystemTime::UNIX_EPOCH + Duration::from_micros(at.micros().max(0).unsigned_abs())
 }
 

@@ -1,5 +1,5 @@
-//! The load behind `watchfire bench`: real-shaped connections through each stage, through the
-//! engine called straight, and through the actors.
+//! The `watchfire bench` workload. Measures realistic connection records per stage, through the
+//! engine called directly, and through the actor pipeline.
 
 pub mod soak;
 
@@ -29,55 +29,54 @@ use traffic::throughput;
 use traffic::writers::zeek_tsv::ZeekTsv;
 use traffic::writers::{Log, Writer};
 
-/// Rows that the bench's models learn from.
+/// Number of rows that the benchmark's models are trained on.
 const LEARNT: usize = 20_000;
 
-/// Why a bench could not run.
+/// An error that prevents a benchmark from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No models.
+    /// Training failed.
     #[error(transparent)]
     Training(#[from] learning::Error),
-    /// The run failed.
+    /// The detection run failed.
     #[error(transparent)]
     Run(#[from] crate::Error),
-    /// The connections could not be written to memory.
+    /// The connection log could not be written to memory.
     #[error(transparent)]
     Io(#[from] std::io::Error),
 }
 
-/// What to measure with.
+/// Benchmark parameters.
 #[derive(Clone, Debug)]
 pub struct Load {
-    /// Connections.
+    /// Number of connection records.
     pub events: usize,
-    /// Different sources.
+    /// Number of distinct source addresses.
     pub entities: usize,
-    /// Sources that are active again and again.
+    /// Number of sources that are repeatedly active.
     pub hot: usize,
-    /// Seed of all.
+    /// Random seed for traffic generation and training.
     pub seed: u64,
-    /// Shards; 0 is one for each processor.
+    /// Number of detection shards; 0 means one per CPU.
     pub shards: usize,
-    /// Events a second of the latency run; half of what was reached when `None`.
+    /// Events per second in the latency run. Defaults to half the measured throughput.
     pub rate: Option<f64>,
 }
 
-/// What was measured.
+/// Benchmark results.
 #[derive(Clone, Debug, Default)]
 pub struct Measured {
-    /// Events.
     pub events: usize,
-    /// Nanoseconds an event, by stage, on one thread.
+    /// Single-threaded cost of each stage, in nanoseconds per event.
     pub stages: Vec<(String, f64)>,
-    /// Events a second of wall time and of processor time, the engine called straight, one thread a
-    /// shard.
+    /// Events per wall-clock second and per CPU second with the engine called directly, one thread
+    /// per shard.
     pub straight: (f64, f64),
-    /// The same through the actors, reading included.
+    /// Events per wall-clock second and per CPU second through the actors, including reading.
     pub actors: (f64, f64),
     /// Peak resident memory in MiB.
     pub memory: f64,
-    /// Rate of the latency run, and what it took from read to verdict.
+    /// The event rate of the latency run, and the latency from read to verdict.
     pub latency: (f64, Latency),
 }
 
@@ -111,10 +110,10 @@ impl fmt::Display for Measured {
     }
 }
 
-/// Runs the bench.
+/// Runs the benchmark.
 ///
 /// # Errors
-/// When nothing can be learnt, or the run fails.
+/// Fails if training or the detection run fails.
 pub async fn run(load: &Load) -> Result<Measured, Error> {
     let mut log = Vec::new();
     let mut writer = ZeekTsv::new(Log::Conn, false);
@@ -172,7 +171,7 @@ fn learn(log: &[u8], seed: u64) -> Result<Bundle, Error> {
     Ok(learning::train(&sample.blocks(), &settings, None)?)
 }
 
-/// Times one stage.
+/// Accumulates the time spent in one stage.
 struct Stage {
     name: String,
     began: Duration,
@@ -230,8 +229,8 @@ fn stages(log: &[u8], rules: &RuleSet, bundle: &Arc<Bundle>, measured: &mut Meas
         all.map(|s| (s.name, s.total.as_nanos() as f64 / events.max(1) as f64)).collect();
 }
 
-/// The same work without actors: the engine on one thread a shard, fed with decoded batches from
-/// this thread, and the judgement in order behind a lock.
+/// Measures the same work without actors. This thread decodes batches and feeds one engine thread
+/// per shard; verdicts are aggregated in order behind a lock.
 fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usize) -> (f64, f64) {
     let clock = SystemClock::start();
     let cpu = usage::processor_time();
@@ -264,7 +263,8 @@ fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usiz
             let (batch, parts) = (Arc::new(batch), rows.len());
             for (shard, rows) in rows {
                 let work = (Arc::clone(&batch), rows, Arc::clone(&around), parts);
-                // A shard that panicked has closed its queue; the scope tells of it.
+                // The queue is closed only if the shard panicked, and the scope propagates that
+                // panic.
                 let _closed = queues[shard].send(work).is_err();
             }
         }
@@ -274,7 +274,7 @@ fn straight(log: &[u8], rules: &Arc<RuleSet>, bundle: &Arc<Bundle>, shards: usiz
     (events as f64 / wall, events as f64 / used.max(1e-9))
 }
 
-/// A part of a batch on its way to a thread.
+/// One shard's share of a batch.
 type Work = (Arc<EventBatch>, Vec<u32>, Arc<Vec<Around>>, usize);
 
 fn judge(engine: &mut Engine, bundle: &Arc<Bundle>, judgement: &Mutex<Judgement>, work: Work) {
@@ -294,7 +294,8 @@ fn judge(engine: &mut Engine, bundle: &Arc<Bundle>, judgement: &Mutex<Judgement>
     while judgement.settle_next().is_some() {}
 }
 
-/// A whole run over the log in memory: events a second of wall and of processor time, latencies.
+/// Runs the full pipeline over the in-memory log. Returns events per wall-clock second, events per
+/// CPU second, and latency percentiles.
 async fn through_actors(
     log: &Arc<Vec<u8>>,
     rules: &Arc<RuleSet>,
@@ -316,7 +317,7 @@ async fn through_actors(
     Ok((events / wall, events / used.max(1e-9), report.latency_ms))
 }
 
-/// Gives a log out no faster than `rate` lines a second.
+/// A reader that yields at most `rate` lines per second.
 struct Paced {
     log: Arc<Vec<u8>>,
     at: usize,
@@ -330,7 +331,7 @@ impl Read for Paced {
         let rest = &self.log[self.at..];
         let mut n = rest.len().min(buffer.len());
         if let Some(rate) = self.rate {
-            // Two milliseconds' worth at a time, as a busy sensor writes.
+            // Yield two milliseconds of data at a time, like a busy sensor.
             n = n.min((rate * 0.002 * 130.0) as usize + 1);
             self.lines += rest[..n].iter().filter(|&&b| b == b'\n').count() as u64;
             let due = Duration::from_secs_f64(self.lines as f64 / rate);

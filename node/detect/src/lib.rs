@@ -1,4 +1,4 @@
-//! One run of detection: from the user's request to the report.
+//! A standalone detection run, from request to report.
 
 pub mod bench;
 mod report_builder;
@@ -34,89 +34,84 @@ use threat::limits::{JOINED_BATCHES, SHARD_CREDITS};
 use threat::{Label, SourceId, Text, Threat};
 use tokio::sync::{oneshot, watch};
 
-/// How long a detector may make no progress when events come live: rules take over within 100 ms,
-/// of which the rest is for the ensemble's tick and for a busy machine's scheduler.
+/// The longest a detector may stall on live events. Rules must take over within 100 ms, and the
+/// rest is for the ensemble's tick and scheduling delays.
 pub const LIVE_PATIENCE: Duration = Duration::from_millis(60);
 
-/// The same when files are read to their end: a busy machine must not cost a file its votes.
+/// The longest a detector may stall on finite input. A busy machine must not cost a file its votes.
 pub const FILE_PATIENCE: Duration = Duration::from_secs(2);
 
-/// Why a run did not complete.
+/// A failure of a run.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The state cannot be used.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// The baseline cannot be learnt from.
+    /// Training on the baseline failed.
     #[error("cannot learn from the baseline: {0}")]
     Baseline(#[from] training::Error),
     /// The output cannot be written.
     #[error("{path}: {source}")]
     Output {
-        /// Where.
         path: PathBuf,
-        /// Why.
         source: std::io::Error,
     },
-    /// An input's position cannot be used.
+    /// An input's position is invalid.
     #[error(transparent)]
     Input(#[from] pipeline::inputs::Error),
-    /// An actor did not start.
+    /// An actor failed to start.
     #[error("the node did not start: {0}")]
     Start(String),
-    /// The supervision tree gave up.
+    /// A failure escalated to the root of the supervision tree.
     #[error(
         "detection stopped: {0}; what was committed is kept, and --follow continues from there"
     )]
     GaveUp(String),
 }
 
-/// A user's request.
+/// The parameters of a detection run.
 pub struct Request {
-    /// What to read.
+    /// The inputs, each with its size if known.
     pub places: Vec<(Place, Option<u64>)>,
-    /// Streams to read beside them, by name: pipes of a caller in this process.
+    /// Additional named streams, supplied by a caller in this process.
     pub readers: Vec<(String, Box<dyn Read + Send>)>,
-    /// Sockets to take datagrams from beside them, without an end.
+    /// Additional UDP sockets, which are read indefinitely.
     pub listeners: Vec<Datagrams>,
-    /// What could not be read, found before the run: name and reason.
+    /// The name and reason of each input that was rejected before the run.
     pub problems: Vec<(String, String)>,
-    /// Keep reading.
+    /// Whether to follow the inputs as they grow.
     pub follow: bool,
-    /// How to decode.
+    /// The parser options.
     pub options: intake::Options,
-    /// Learn from these first.
+    /// Known-good logs to train on first.
     pub baseline: Vec<Place>,
-    /// Use this bundle.
+    /// A trained bundle to use.
     pub bundle: Option<Arc<Bundle>>,
-    /// The rules.
     pub rules: Arc<RuleSet>,
-    /// How many false verdicts are accepted.
     pub budget: Budget,
-    /// What is not to be reported; filled from the state, where there is one.
+    /// Loaded from the state file, if there is one.
     pub exceptions: Arc<Exceptions>,
-    /// Where findings go.
+    /// The findings output file, or `-` for standard output.
     pub output: Option<PathBuf>,
-    /// The state file; `None` keeps nothing.
+    /// The state file; `None` persists nothing.
     pub state: Option<PathBuf>,
-    /// Shards; 0 is one for each processor.
+    /// The number of shards; 0 means one per CPU.
     pub shards: usize,
-    /// Seed of training.
+    /// The random seed for training.
     pub seed: u64,
-    /// Learn while watching when there is no bundle.
+    /// Whether to train on the input if there is no bundle.
     pub learns: bool,
     /// The command line, for the report.
     pub command: Vec<String>,
     /// Counts discarded data and reached limits, for the report.
     pub losses: Losses,
-    /// Planted faults; [`Off`] in production.
+    /// Fault injection; [`Off`] in production.
     pub buggify: Arc<dyn Buggify>,
-    /// Overrides how long a detector may make no progress.
+    /// Overrides the detector stall timeout.
     pub patience: Option<Duration>,
 }
 
 impl Request {
-    /// Reads `places` to their end with the shipped rules and nothing else.
+    /// Creates a request that reads `inputs` to their end, with default settings.
     pub fn new(places: Vec<(Place, Option<u64>)>, rules: Arc<RuleSet>, budget: Budget) -> Self {
         Self {
             places,
@@ -142,7 +137,7 @@ impl Request {
         }
     }
 
-    /// Names of all sources, by their id.
+    /// Returns the names of all sources, indexed by ID.
     fn source_names(&self) -> Vec<String> {
         let places = self.places.iter().map(|(place, _)| place.to_string());
         let readers = self.readers.iter().map(|(name, _)| name.clone());
@@ -150,28 +145,28 @@ impl Request {
     }
 }
 
-/// What can be watched while a run goes on.
+/// Handles for observing a run in progress.
 #[derive(Clone)]
 pub struct Progress {
-    /// What was read.
+    /// The reader's progress.
     pub reading: Observed<reader::View>,
-    /// Where the node's actors are listed.
+    /// The node's actor directory.
     pub directory: actors::observe::Directory,
-    /// The models.
     pub models: ModelHost,
 }
 
 impl Progress {
-    /// What was judged so far.
+    /// Returns the analysis progress so far.
     pub fn judged(&self) -> Option<View> {
         self.directory.read::<View>("node/detection/threats").map(|(v, _)| *v)
     }
 }
 
-/// Runs until the inputs end or `stop` turns true. `watcher` is told once how to watch.
+/// Runs detection until the inputs end or `stop` is set. `watcher` is called once with the progress
+/// handles.
 ///
 /// # Errors
-/// When the run could not complete; what was acknowledged before is kept.
+/// Fails if the run cannot complete. Everything committed until then is kept.
 pub async fn run(
     mut request: Request,
     stop: watch::Receiver<bool>,
@@ -252,7 +247,8 @@ fn resumed_findings(request: &Request, store: Option<&Store>) -> Result<Vec<Thre
     Ok(if continues { recorder::known_threats(store, &request.losses)? } else { Vec::new() })
 }
 
-/// The bundle to begin with, put into the request, and the labels that later ones are taught, too.
+/// Sets up the initial models, training on the baseline if there is one. Also returns the labels to
+/// apply to later bundles.
 async fn models_of(
     request: &mut Request,
     keeper: &Bundles,
@@ -289,7 +285,8 @@ async fn models_of(
     Ok((models, labels))
 }
 
-/// Deals everything, then asks the threats actor what was found. Ends early when the tree does.
+/// Dispatches all input and collects the final results. Fails early if the supervision tree
+/// terminates.
 async fn deal_all(
     inputs: &mut Reading,
     mut node: Node,
@@ -369,19 +366,19 @@ fn parts(
     }
 }
 
-/// Shards at most: more threads than this wait for the one that reads and the one that folds.
+/// The most shards. More would only wait for the single reader and aggregator threads.
 const MAX_SHARDS: usize = 16;
 
 const _: () = assert!(MAX_SHARDS * SHARD_CREDITS * JOINED_BATCHES < RESEQUENCE_BATCHES);
 
-/// As many as were asked for, or as there are processors.
+/// Returns the number of shards: `requested`, or one per CPU if that is 0, up to the limit.
 pub fn shards(wanted: usize) -> usize {
     let processors = || std::thread::available_parallelism().map_or(1, usize::from);
     if wanted == 0 { processors() } else { wanted }.clamp(1, MAX_SHARDS)
 }
 
-/// The places in the order in which they are opened. Where not all are open at once, those that
-/// begin earliest come first, whatever their names.
+/// Returns the order in which to open the inputs. If they cannot all be open at once, they are
+/// sorted by start time.
 fn in_turn(request: &Request) -> Vec<usize> {
     let mut turns: Vec<usize> = (0..request.places.len()).collect();
     if !request.follow && turns.len() > MERGED_INPUTS {
@@ -390,7 +387,7 @@ fn in_turn(request: &Request) -> Vec<usize> {
     turns
 }
 
-/// What opens each input when its turn comes.
+/// Returns a lazy opener for each input.
 fn openers(request: &mut Request, store: Option<&Store>) -> Result<Vec<Open>, Error> {
     let mut openers: Vec<Open> = Vec::new();
     for number in in_turn(request) {

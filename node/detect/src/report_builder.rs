@@ -1,4 +1,4 @@
-//! From what a run counted to the report that people read.
+//! Builds the run report from the counts and findings of a run.
 
 use crate::Request;
 use actors::detection::threats::Final;
@@ -24,35 +24,33 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::{Counted, Example, HourCounts, Incident, Threat, ThreatId, Timestamp};
 
-/// Entities that a report lists.
+/// Maximum number of entities in a report.
 const ENTITIES: usize = 20;
 
-/// Accounts at risk that a report lists.
+/// Maximum number of at-risk accounts in a report.
 const ACCOUNTS: usize = 50;
 
-/// Everything that a report is made of.
+/// The inputs from which a run report is built.
 pub struct Story<'a> {
-    /// What was asked for.
     pub request: &'a Request,
-    /// Wall time of the start.
+    /// Wall-clock start time.
     pub started: Timestamp,
-    /// Wall time of the end.
+    /// Wall-clock end time.
     pub finished: Timestamp,
-    /// Time in between.
     pub elapsed: Duration,
-    /// What became of the inputs.
+    /// The outcome of reading each source.
     pub done: Vec<Done>,
-    /// What was counted.
+    /// The final verdict counts.
     pub found: Final,
-    /// Threats and examples.
+    /// The recorded findings and examples.
     pub kept: Kept,
-    /// The bundle in use at the end.
+    /// The bundle in use at the end of the run.
     pub bundle: Option<Arc<Bundle>>,
-    /// Times that reading was held back.
+    /// Number of times that backpressure paused reading.
     pub held_back: u64,
 }
 
-/// The report of a run.
+/// Builds the report of a run.
 pub fn report(story: Story<'_>) -> RunReport {
     let Story { request, started, finished, elapsed, done, found, kept, bundle, held_back } = story;
     let mut tally = found.tally;
@@ -122,7 +120,7 @@ fn incidents_of(
     all
 }
 
-/// What comes after the hours of a run: of events, attacks and threats in all.
+/// Forecasts the total events, attacks and findings from the hourly counts of a run.
 fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
     let mut history = History::default();
     for ((hour, counted), count) in counts {
@@ -132,7 +130,7 @@ fn next(counts: &BTreeMap<(i64, Counted), u64>) -> Vec<Outlook> {
     }
     let Some(last) = history.last() else { return Vec::new() };
     let mut forecasters = Forecasters::new(Settings::default(), Earlier::new());
-    // The last hour may not be whole: a capture ends when it ends.
+    // Exclude the last hour, because a capture can end at any point within it.
     forecasters.step(&history, last, &mut Vec::new());
     let mut outlooks =
         forecasters.outlooks(|subject| subject.measure.class().is_none(), usize::MAX);

@@ -1,6 +1,6 @@
 //! The entry point for records that senders push: HTTP requests, syslog and NATS messages.
 //!
-//! Such records have no file around them, so the gateway supplies what a file would: a position
+//! Such records have no enclosing file, so the gateway supplies the missing context: a position
 //! that lets the data path recognize a retry ([`streams`]), and the table headers that arrived in
 //! earlier requests ([`headers`]).
 
@@ -27,11 +27,12 @@ use std::time::Duration;
 use streams::Streams;
 use threat::{EventBatch, IntakeCounts, Text};
 
-/// How long the retry of an acknowledged request is recognized. The sender lost the response, and
-/// retries within seconds or minutes.
+/// The time for which a retry of an acknowledged request is recognized. A sender that lost the
+/// response retries within seconds or minutes.
 const RECEIPT_LIFETIME: Duration = Duration::from_secs(3_600);
 
-/// How long an unacknowledged request can be resumed: senders keep retrying through an outage.
+/// The time for which an unacknowledged request can be resumed. Senders keep retrying through an
+/// outage.
 pub const PENDING_LIFETIME: Duration = Duration::from_secs(7 * 24 * 3_600);
 
 /// A request that was not completed. Some of its events may have been analyzed.
@@ -40,7 +41,7 @@ pub enum Error {
     /// The owners of its events did not confirm them.
     #[error(transparent)]
     Unavailable(#[from] Unavailable),
-    /// Its receipt or headers could not be read or stored.
+    /// The request's receipt or headers could not be read or stored.
     #[error(transparent)]
     Registers(#[from] registers::Error),
     /// The data path is gone.
@@ -57,7 +58,7 @@ pub struct Request<'a> {
     pub records: &'a [u8],
     /// The zone of timestamps that name none.
     pub timezone: &'a Timezone,
-    /// Where verdicts must be stored before the request completes.
+    /// The durability required before the request completes.
     pub durability: Durability,
 }
 
@@ -73,7 +74,7 @@ pub struct Outcome {
     pub end: Position,
     /// The decoder's counts.
     pub counts: IntakeCounts,
-    /// Its records by outcome.
+    /// The records by outcome.
     pub tally: Tally,
     /// The first records that could not be parsed: line, error and excerpt.
     pub examples: Vec<(u64, String, String)>,

@@ -1,7 +1,7 @@
-//! Records from streams of NATS JetStream: what sites already put on their bus.
+//! Ingests records from NATS JetStream streams.
 //!
-//! A message is acknowledged once its records have verdicts that survive a node, so that NATS hands
-//! it over again whatever fails in between. Nodes that name the same consumer share its messages.
+//! A message is acknowledged only once its verdicts would survive the loss of a node, so NATS
+//! redelivers it after any earlier failure. Nodes that use the same consumer share its messages.
 
 mod reader;
 
@@ -15,25 +15,24 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 use tokio::task::JoinSet;
 
-/// `[[nats]]` of a node's configuration.
+/// A `[[nats]]` entry of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
     /// A server, such as `nats://bus.example.net:4222`, or `tls://` for TLS.
     pub server: String,
-    /// The stream, which is there.
+    /// The name of an existing stream.
     pub stream: String,
-    /// The durable consumer: made where it is missing, and shared by all who name it.
+    /// The durable consumer. It is created if missing, and shared by all nodes that name it.
     #[serde(default = "watchfire")]
     pub consumer: String,
-    /// Only messages of these subjects, such as `logs.>`; all without it. It counts when the
-    /// consumer is made.
+    /// An optional subject filter, such as `logs.>`. It only applies when the consumer is created.
     pub subject: Option<String>,
-    /// A file of credentials (`.creds`), as NATS makes them.
+    /// A NATS credentials file (`.creds`).
     pub credentials: Option<PathBuf>,
-    /// Authorities, PEM, beside those that this machine trusts.
+    /// CA certificates in PEM, in addition to the host's.
     pub authorities: Option<PathBuf>,
-    /// The zone of timestamps that name none; UTC by default.
+    /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
 }
@@ -43,15 +42,15 @@ fn watchfire() -> String {
 }
 
 impl Settings {
-    /// The server without a password that may stand in its address.
+    /// Returns the server's address without any credentials.
     fn place(&self) -> &str {
         self.server.rsplit(['@', '/']).next().unwrap_or_default()
     }
 
-    /// Checks what can be checked without asking anybody.
+    /// Validates the settings without contacting the server.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         let rest = ["nats://", "tls://"].iter().find_map(|way| self.server.strip_prefix(way));
         if rest.is_none_or(str::is_empty) {
@@ -66,7 +65,7 @@ impl Settings {
     }
 }
 
-/// What came, for whoever looks.
+/// The counters shown as the actor's state.
 #[derive(Debug, Default, Serialize)]
 struct Counts {
     messages: AtomicU64,
@@ -74,16 +73,14 @@ struct Counts {
     set_aside: AtomicU64,
 }
 
-/// Takes records from streams for the cluster.
+/// The service that ingests NATS streams.
 pub struct Nats {
-    /// Where records are judged.
     pub gateway: Arc<Gateway>,
-    /// The streams.
     pub streams: Vec<Settings>,
 }
 
 impl Nats {
-    /// Reads for as long as the node runs.
+    /// Returns a service that reads the streams for the life of the node.
     pub fn service(self) -> Service {
         let (all, counts) = (Arc::new(self), Arc::<Counts>::default());
         let shown = Arc::clone(&counts);

@@ -1,7 +1,7 @@
-//! Syslog over TCP (RFC 6587) and TLS (RFC 5425): what devices and relays send by themselves.
+//! Receives syslog over TCP (RFC 6587) and TLS (RFC 5425) from devices and relays.
 //!
-//! Nobody acknowledges syslog. So the records of a listener go through one short queue, and
-//! while that is full nothing more is read: senders keep what they cannot hand over.
+//! Syslog has no acknowledgements. Each listener therefore has one short queue and stops reading
+//! while it is full, so that backpressure leaves unsent records with the senders.
 
 mod framing;
 
@@ -27,44 +27,43 @@ use tokio::task::JoinSet;
 use tokio::time::{sleep, timeout};
 use tokio_rustls::TlsAcceptor;
 
-/// Connections of one listener: the devices of a large site. Others wait until one ends.
+/// Connections per listener: the devices of a large site. Further ones wait.
 const CONNECTIONS: usize = 4_096;
 
-/// Time to shake hands.
 const HANDSHAKE_TIME: Duration = Duration::from_secs(10);
 
-/// Bytes read at once, and pieces that wait to be judged: 16 MiB at most.
+/// The read size. With the queue length below, at most 16 MiB is buffered.
 const CHUNK_BYTES: usize = 64 << 10;
 const WAITING: usize = 256;
 
-/// Bytes that are judged together.
+/// Bytes analyzed per batch.
 const BATCH_BYTES: usize = 1 << 20;
 
-/// Pause after something that has to be tried again.
+/// The delay before a retry.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// `[[syslog]]` of a node's configuration.
+/// A `[[syslog]]` entry of a node's configuration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Settings {
     /// An address and a port, such as `0.0.0.0:6514`.
     pub listen: String,
-    /// Certificates of the server, PEM, its own first. Without them there is no TLS.
+    /// The server's certificate chain in PEM, leaf first. TLS is off without it.
     pub certificate: Option<PathBuf>,
-    /// The key of the certificate, PEM.
+    /// The certificate's private key in PEM.
     pub key: Option<PathBuf>,
-    /// Authorities, PEM: who shows no certificate of theirs is turned away.
+    /// CA certificates in PEM. If set, clients must present a certificate issued by one.
     pub clients: Option<PathBuf>,
-    /// The zone of timestamps that name none; UTC by default.
+    /// The time zone of timestamps that have none; UTC by default.
     #[serde(default)]
     pub timezone: Timezone,
 }
 
 impl Settings {
-    /// Checks what can be checked without opening anything.
+    /// Validates the settings without opening files or sockets.
     ///
     /// # Errors
-    /// What is wrong, and what to do.
+    /// Returns a description of the problem, with advice.
     pub fn check(&self) -> Result<(), String> {
         if self.listen.parse::<std::net::SocketAddr>().is_err() {
             return Err(format!("{:?} is no address and port such as 0.0.0.0:6514", self.listen));
@@ -80,14 +79,14 @@ impl Settings {
         let (Some(certificate), Some(key)) = (&self.certificate, &self.key) else {
             return Ok(None);
         };
-        // Devices are older than browsers.
+        // Devices often support only older TLS versions.
         let versions = rustls::ALL_VERSIONS;
         let config = web::server(certificate, key, self.clients.as_deref(), versions)?;
         Ok(Some(TlsAcceptor::from(Arc::new(config))))
     }
 }
 
-/// What came, for whoever looks.
+/// The counters shown as the actor's state.
 #[derive(Debug, Default, Serialize)]
 struct Counts {
     connections: AtomicU64,
@@ -96,16 +95,14 @@ struct Counts {
     too_long: AtomicU64,
 }
 
-/// Takes syslog for the cluster.
+/// The service that ingests syslog.
 pub struct Syslog {
-    /// Where records are judged.
     pub gateway: Arc<Gateway>,
-    /// Where to listen.
     pub listeners: Vec<Settings>,
 }
 
 impl Syslog {
-    /// Listens for as long as the node runs.
+    /// Returns a service that listens for the life of the node.
     pub fn service(self) -> Service {
         let (all, counts) = (Arc::new(self), Arc::<Counts>::default());
         let shown = Arc::clone(&counts);
@@ -138,7 +135,7 @@ impl Syslog {
 
 /// One listening address.
 struct Listener {
-    /// Its name in metrics and warnings.
+    /// The source name in metrics and warnings.
     source: String,
     settings: Settings,
     gateway: Arc<Gateway>,
@@ -194,7 +191,7 @@ impl Listener {
             if room.available_permits() == 0 {
                 self.report(&format!("further senders wait: {CONNECTIONS} are connected"));
             }
-            // It is never closed.
+            // The semaphore is never closed.
             let Ok(permit) = Arc::clone(&room).acquire_owned().await else { return };
             let stream = match door.accept().await {
                 Ok(stream) => stream,
@@ -229,7 +226,7 @@ impl Listener {
         let (mut framing, mut chunk) = (Framing::default(), vec![0; CHUNK_BYTES]);
         let (stats, source) = (self.gateway.stats(), &self.source);
         loop {
-            // A reset ends the stream like a close; what was received is still analyzed.
+            // A reset ends the stream like a close; the data received is still analyzed.
             let read = stream.read(&mut chunk).await.unwrap_or(0);
             let records = match read {
                 0 => framing.end().unwrap_or_else(|| {

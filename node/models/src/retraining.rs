@@ -1,9 +1,9 @@
-//! A cluster that goes on learning: every node keeps a sample of what it judged, and one of them
-//! runs the cycles of the crate `learning` on the samples of all. A bundle that proves better is
-//! registered, and [`crate::rollout`] takes it from there.
+//! Continuous retraining. Every node samples the events that it scores, and one node runs the
+//! training cycles of the `learning` crate on the samples of all. A bundle that proves better is
+//! registered and passed to [`crate::rollout`].
 //!
-//! A cycle changes nothing before its end. So one whose node is lost is due again, at whoever owns
-//! the first shard then.
+//! A cycle has no effect until it completes. If its node is lost, the cycle is due again at the
+//! next owner of the first shard.
 
 pub mod agreed;
 mod answering;
@@ -39,52 +39,47 @@ use tokio::sync::{Notify, Semaphore, watch};
 use tokio::task::spawn_blocking;
 use tokio::time::timeout;
 
-/// How often samples are written: some megabytes, of which a crash loses a hundredth of a day.
+/// The interval between saves of the samples. A save writes a few megabytes, and a crash loses 1%
+/// of a day.
 const SAVE_EVERY: Duration = Duration::from_secs(900);
 
-/// What learning needs of its node.
+/// The dependencies of [`Retraining`].
 pub struct Needs {
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// What is agreed on.
+    /// The control log.
     pub view: View,
-    /// Who this node is.
     pub me: Me,
-    /// Who owns what.
     pub cluster: Arc<dyn ClusterView>,
-    /// What was found.
     pub threats: Arc<Replication>,
-    /// Where labels and bundles are kept.
+    /// Holds labels and bundles.
     pub store: Arc<Store>,
-    /// The node's folder.
+    /// The node's data directory.
     pub data: PathBuf,
     /// The models in use.
     pub host: ModelHost,
-    /// How many false verdicts are accepted.
+    /// The accepted false positive rate.
     pub budget: Budget,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
 
-/// A node's part in learning.
+/// A node's sampling and training services.
 pub struct Retraining {
     needs: Needs,
     recent: Mutex<Recent>,
     newcomers: Mutex<Newcomers>,
-    /// Whether what the disk had is in it.
+    /// Whether the samples on disk have been loaded.
     loaded: watch::Sender<bool>,
-    /// A cycle begins: what it learns from is to be there if it has to begin again.
+    /// Triggers a save when a cycle starts, so that its samples survive a restart.
     save: Notify,
-    /// What the cycle of this node is at.
+    /// The current step of this node's cycle.
     doing: Mutex<Option<String>>,
-    /// What was last seen of the models, and when.
+    /// The cached model insights, with their time.
     insights: tokio::sync::Mutex<Option<(Duration, Insights)>>,
-    /// Records of people are scored one request at a time.
+    /// Serializes ad hoc scoring requests.
     scoring: Arc<Semaphore>,
 }
 
 impl Retraining {
-    /// That of a node.
     pub fn new(needs: Needs) -> Arc<Self> {
         let (recent, newcomers, loaded, save, doing, insights) = Default::default();
         Arc::new(Self {
@@ -99,7 +94,7 @@ impl Retraining {
         })
     }
 
-    /// Its actors.
+    /// Returns the sampler and trainer services.
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
         let [keeping, training, shown] = [self; 3].map(Arc::clone);
         let trainer = Service::new("trainer", move |_| Box::pin(Arc::clone(&training).train()));
@@ -109,7 +104,7 @@ impl Retraining {
         ]
     }
 
-    /// Has the samples outlive the process.
+    /// Loads the samples and then saves them periodically.
     async fn keep(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
         let all = Arc::clone(&self);
         spawn_blocking(move || {
@@ -129,9 +124,9 @@ impl Retraining {
         }
     }
 
-    /// The samples of this node.
+    /// Returns this node's samples, once they are loaded.
     async fn rows(&self) -> Recent {
-        // The sender is in `self`.
+        // The channel cannot close while `self` is alive.
         let _never = self.loaded.subscribe().wait_for(|is| *is).await.is_err();
         lock(&self.recent).clone()
     }

@@ -1,14 +1,18 @@
-//! Models from a file to the whole cluster: bundles that operators hand to any node are agreed on
-//! by their hash, pulled by all nodes, tested, judged in shadow, used in one region, then in all;
-//! and taken back without a person when they do worse. Playbooks travel in the same way.
+//! Rolls out model bundles to the cluster.
+//!
+//! An operator uploads a bundle to any node, and its hash is committed to the control log. All
+//! nodes then pull and self-test it. It runs in shadow mode, then as a canary in one region, then
+//! everywhere, and is rolled back automatically if it performs worse. Playbooks are distributed the
+//! same way.
 //!
 //! ```text
-//! operator ─Hand, Register─> any node ─> control log ─> every node: pull, self-test, shadow
-//! leader <─Report─ every node                              └─ uses what the log says
-//!   └─ RollbackBundle, or a step forward where an operator said so ─> control log
+//! operator ─Upload, Register─> any node ─> control log ─> every node: pull, self-test, shadow
+//! leader <─Report─ every node                                └─ applies the committed stage
+//!   └─ RollbackBundle, or the next stage of an automatic rollout ─> control log
 //! ```
-//! Nothing here is on the way of an event but what counts verdicts and takes samples of them, which
-//! leaves out what has no room.
+//!
+//! The only code on the event path counts and samples verdicts, and it drops samples when its queue
+//! is full.
 
 pub mod asking;
 mod blobs;
@@ -55,58 +59,55 @@ use threat::lock;
 use tokio::sync::Notify;
 use uploads::Uploads;
 
-/// What a rollout needs of its node.
+/// The dependencies of a [`Rollout`].
 pub struct Needs {
-    /// Where blobs and bundles are kept.
+    /// Holds blobs and bundles.
     pub store: Arc<Store>,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// What is agreed on.
+    /// The control log.
     pub view: View,
-    /// Who this node is.
     pub me: Me,
-    /// What its detection uses.
+    /// The models that detection uses.
     pub host: ModelHost,
-    /// How many false verdicts are accepted.
+    /// The accepted false positive rate.
     pub budget: Budget,
-    /// Rules and indicators that all nodes got.
+    /// The cluster-wide rules and indicators.
     pub given: Arc<Mutex<Given>>,
     /// The subsystems that own documents other than rules and indicators.
     pub document_owners: Vec<Arc<dyn DocumentOwner>>,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
     /// Counts refused uploads.
     pub losses: Losses,
 }
 
-/// Why a rollout ended.
+/// The reason the rollout service stopped.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The disk failed: the node has to end.
+    /// The store failed, so the node must exit.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// Its node has ended.
+    /// The node is shutting down.
     #[error("the node's part in the cluster has ended")]
     Ended,
 }
 
-/// A node's part in rollouts: it answers once it has begun.
+/// A node's rollout service. It handles requests once it is initialized.
 #[derive(Default)]
 pub struct Rollout {
     core: OnceLock<Core>,
     uploads: Uploads,
 }
 
-/// What this node has of a bundle.
+/// The local state of a bundle.
 #[derive(Clone, Debug)]
 enum Held {
-    /// Its bytes are here and passed their test; it is not needed in memory.
+    /// Stored and tested, but not needed in memory.
     Stored,
-    /// It can be used.
+    /// Loaded and ready for use.
     Ready(Arc<Bundle>),
-    /// It is not here yet, for this reason.
+    /// Not fetched yet, for this reason.
     Missing(String),
-    /// It does not pass its test here.
+    /// Failed its self-test on this node.
     Refused(String),
 }
 
@@ -114,18 +115,18 @@ struct Core {
     needs: Needs,
     blobs: Blobs,
     held: Mutex<BTreeMap<u64, Held>>,
-    /// The bundle of the cluster that is used here.
+    /// The cluster bundle that this node uses.
     using: Mutex<Option<(u64, Arc<Bundle>)>>,
     shadowing: Arc<Shadowing>,
     heard: Mutex<Heard>,
-    /// Something was fetched.
+    /// Signalled after each fetch.
     fetched: Notify,
 }
 
 impl Reporter for Rollout {
     fn warnings(&self) -> Vec<String> {
         let Some(core) = self.core.get() else { return Vec::new() };
-        // The lock is held for seconds while rules are loaded, which may also end the problems.
+        // Do not wait: loading rules holds the lock for seconds, and may resolve the problems.
         let mut all = core.needs.given.try_lock().map(|given| given.warnings()).unwrap_or_default();
         for (version, held) in lock(&core.held).iter() {
             if let Held::Refused(reason) = held {
@@ -153,7 +154,7 @@ impl Core {
 }
 
 impl Rollout {
-    /// Begins with what a node has. What is given back is to see its verdicts.
+    /// Initializes the service and returns the observer that must receive the node's verdicts.
     pub fn begin(&self, needs: Needs) -> Arc<dyn Watch> {
         let (clock, host) = (Arc::clone(&needs.clock), needs.host.clone());
         let shadowing = Arc::new(Shadowing::new(needs.budget, clock, host));
@@ -166,16 +167,15 @@ impl Rollout {
             fetched: Notify::new(),
             needs,
         };
-        // It begins once.
+        // This is called only once.
         let _ = self.core.set(core);
         shadowing
     }
 
-    /// Follows what is agreed on, and leads rollouts while this node does, for as long as it is
-    /// polled.
+    /// Follows the control log, and drives rollouts while this node is the leader.
     ///
     /// # Errors
-    /// When the disk fails or the node has ended.
+    /// Fails if the store fails or the node shuts down.
     pub fn run(&self) -> BoxFuture<'_, Result<Infallible, Error>> {
         Box::pin(async move {
             let Some(core) = self.core.get() else { return std::future::pending().await };
@@ -190,8 +190,8 @@ impl Rollout {
         })
     }
 
-    /// The same as an actor, which goes on with what is held and was heard. When the disk fails,
-    /// the node has to end.
+    /// Wraps [`Self::run`] in a service whose state survives restarts. A store failure is fatal to
+    /// the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let (rollout, shown) = (Arc::clone(self), Arc::clone(self));
         let run = move || {
@@ -199,7 +199,7 @@ impl Rollout {
             Box::pin(async move {
                 match rollout.run().await {
                     Err(Error::Store(error)) => Err(Fatal(error.to_string()).into()),
-                    // So will whoever runs this: that is no failure.
+                    // Shutdown is not a failure of this service.
                     Err(Error::Ended) => std::future::pending().await,
                 }
             })
@@ -212,7 +212,7 @@ impl Rollout {
         self.core.get().ok_or_else(|| rpc::Error::rejected("this node is starting; retry"))
     }
 
-    /// What an operator or a node asked for, who may.
+    /// Executes an authorized request.
     async fn done(
         &self,
         core: &Core,
@@ -339,7 +339,8 @@ impl Answer for Rollout {
     }
 }
 
-/// Whether the control log has a document of this hash. Some have secrets, which are for nodes.
+/// Returns whether the control log has a document with this hash. Documents with secrets are only
+/// visible to nodes.
 fn is_document(log: &ControlLog, hash: &Hash, for_nodes: bool) -> bool {
     let mut all = log.documents().all().iter();
     all.any(|(name, document)| document.hash == *hash && (for_nodes || !is_private(name)))

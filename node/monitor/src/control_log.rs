@@ -12,7 +12,7 @@ pub const CROWDED_RUNS: usize = RUNS / 2;
 /// With this many API keys, there is still time to revoke some before creating one fails.
 const CROWDED_KEYS: usize = KEY_PASSES * 9 / 10;
 
-/// How much of the control log's limited room is in use.
+/// The usage of the control log's limited resources.
 pub struct Usage {
     unfinished_runs: usize,
     keys: usize,
@@ -20,7 +20,7 @@ pub struct Usage {
 }
 
 impl Usage {
-    /// Counts what is in use at `now`.
+    /// Measures the usage at `now`.
     pub fn new(log: &ControlLog, now: Timestamp) -> Self {
         let passes = log.access().passes().values();
         Self {

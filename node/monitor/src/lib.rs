@@ -17,7 +17,7 @@ pub trait Reporter: Send + Sync {
     /// minute.
     fn poll(&self, _losses: &Losses) {}
 
-    /// Returns the current problems, each with what to do about it.
+    /// Returns the current problems, each with advice.
     fn warnings(&self) -> Vec<String> {
         Vec::new()
     }

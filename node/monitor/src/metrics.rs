@@ -32,7 +32,7 @@ impl Metrics {
         self.add(family, [([("", ""); 0], value)]);
     }
 
-    /// Returns the text.
+    /// Returns the response body.
     pub fn finish(self) -> String {
         self.0
     }

@@ -1,4 +1,4 @@
-//! CEF, the Common Event Format of ArcSight, which most SIEMs read.
+//! ArcSight's Common Event Format (CEF), which most SIEMs accept.
 
 use super::change::Change;
 use super::parties::{Parties, activity, joined, of_ten};
@@ -6,7 +6,7 @@ use pipeline::findings::view::status;
 use std::net::IpAddr;
 use text::visible;
 
-/// The line of a finding.
+/// Formats a finding as a CEF line.
 pub fn line(change: &Change) -> String {
     let record = &change.record;
     let (class, severity) = (record.class, of_ten(record.gravity()));
@@ -42,7 +42,7 @@ fn fields(change: &Change) -> Vec<(&'static str, String)> {
         ("dhost", parties.target_host.unwrap_or_default()),
         ("dpt", parties.port.map(|port| port.to_string()).unwrap_or_default()),
     ];
-    // The fields for addresses are of version 4.
+    // The standard address fields only hold IPv4.
     let mut address = |ip: Option<IpAddr>, v4, v6, (label, name): (&'static str, &str)| match ip {
         Some(IpAddr::V4(ip)) => all.push((v4, ip.to_string())),
         Some(IpAddr::V6(ip)) => all.extend([(v6, ip.to_string()), (label, name.into())]),
@@ -64,12 +64,12 @@ fn fields(change: &Change) -> Vec<(&'static str, String)> {
     all
 }
 
-/// A field of the head, which is on one line and ends with `|`.
+/// Escapes a header field, which ends at `|` and cannot span lines.
 fn head(text: &str) -> String {
     text.replace('\\', "\\\\").replace('|', "\\|").replace(['\r', '\n'], " ")
 }
 
-/// A value behind the head. A space may be in it: the next key is told by its `=`.
+/// Escapes an extension value. Spaces are allowed, since `=` marks the next key.
 fn escaped(text: &str) -> String {
     let text = text.replace('\\', "\\\\").replace('=', "\\=");
     visible(&text.replace('\n', "\\n").replace('\r', "\\r"))

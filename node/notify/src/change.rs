@@ -1,21 +1,21 @@
-//! A finding that is new, has changed or is closed, as programs are told of it.
+//! The change of a finding, as delivered to machine channels.
 
 use super::told::{Entry, State};
 use cluster::replication::Record;
 use pipeline::findings::Activity;
 use threat::entity::hash_bytes;
 
-/// A change of a finding.
+/// A finding that was created, updated or closed.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Change {
-    /// What happened to it since it was last told.
+    /// The change since the last delivery.
     pub activity: Activity,
-    /// The finding as it is now.
+    /// The finding's current state.
     pub record: Record,
 }
 
 impl Change {
-    /// A finding of which this was told last.
+    /// Creates the change relative to the last `delivered` state.
     pub fn since(told: Option<Entry>, record: Record) -> Self {
         let activity = match told {
             _ if State::of(&record).is_closed() => Activity::Close,
@@ -25,8 +25,8 @@ impl Change {
         Self { activity, record }
     }
 
-    /// The id of this message: whoever sends it, and however often, the same for the same state of
-    /// a finding. The time of what people said is part of it, since a finding may be closed twice.
+    /// Returns the message ID, which is the same for the same finding state on every node and
+    /// retry. It covers the time of the last triage update, since a finding can be closed twice.
     pub fn id(&self) -> String {
         let state = State::of(&self.record);
         let last = self.record.handling().and_then(|handling| handling.last());

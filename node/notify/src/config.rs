@@ -1,5 +1,5 @@
-//! A target as a person describes it. All nodes get it as a document; what is secret in it is read
-//! by nodes alone.
+//! The configuration of a notification channel. It is distributed as a document, whose secrets only
+//! nodes can read.
 
 use super::filter::Filter;
 use super::targets::Target;
@@ -10,21 +10,20 @@ use std::fmt;
 use threat::{Severity, Timestamp};
 use utoipa::ToSchema;
 
-/// The format of the documents.
+/// The document format version.
 const FORMAT: u32 = 1;
 
-/// Text that no answer, log or error has in it.
+/// A string that never appears in responses, logs or errors.
 #[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct Secret(String);
 
 impl Secret {
-    /// A secret.
     pub const fn new(text: String) -> Self {
         Self(text)
     }
 
-    /// Its text, for whoever it is meant for.
+    /// Returns the secret text.
     pub fn show(&self) -> &str {
         &self.0
     }
@@ -36,72 +35,70 @@ impl fmt::Debug for Secret {
     }
 }
 
-/// A target that is to be added.
+/// A notification channel to add.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Wanted {
-    /// What it is and where.
+    /// The channel's type and destination.
     pub target: Target,
-    /// Which findings it is told of.
+    /// Selects the findings to deliver.
     #[serde(default)]
     pub filter: Filter,
-    /// Whether it may be in this machine or network.
+    /// Allow loopback and private network addresses.
     #[serde(default)]
     pub internal: bool,
-    /// Whether it may be spoken to without TLS on other machines.
+    /// Allow remote connections without TLS.
     #[serde(default)]
     pub plain: bool,
 }
 
-/// A target as nodes keep it.
+/// The stored configuration of a channel.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Config {
-    /// Of this document.
     format: u32,
-    /// Its name.
     pub name: String,
-    /// When it was added, in milliseconds.
+    /// The time it was added, in milliseconds since the epoch.
     pub added: i64,
-    /// Drawn at random: whoever sees the hash of a document cannot try out what is secret in it.
+    /// A random salt, which prevents guessing the secrets from the document's hash.
     salt: String,
-    /// Who added it, if the control log does not say it.
+    /// The channel's creator, for when the control log does not record one.
     by: String,
-    /// What was said of it.
+    /// The user-supplied settings.
     pub wanted: Wanted,
 }
 
-/// Only this much is read of a document of any release.
+/// The part of the document that every release can parse.
 #[derive(Deserialize)]
 struct Head {
     format: u32,
 }
 
 impl Wanted {
-    /// Where it may be.
+    /// Returns the channel's egress policy.
     pub const fn allowed(&self) -> Allowed {
         Allowed { internal: self.internal, plain: self.plain }
     }
 
-    /// Refuses what cannot be meant.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong, without what is secret.
+    /// Returns a description that contains no secrets.
     pub fn check(&self) -> Result<(), String> {
         self.filter.check()?;
         self.target.check(self.allowed())
     }
 
-    /// The least severity that it is told of.
+    /// Returns the default minimum severity.
     pub const fn least(&self) -> Severity {
         if self.target.is_for_people() { Severity::Medium } else { Severity::Informational }
     }
 }
 
 impl Config {
-    /// A target of this name, as of now; `salt` is drawn at random.
+    /// Creates a channel's configuration. `salt` must be random.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Fails if the name or settings are invalid.
     pub fn new(
         name: &str,
         wanted: Wanted,
@@ -125,21 +122,21 @@ impl Config {
         })
     }
 
-    /// Who added it; `agreed` is who the control log says it was.
+    /// Returns the channel's creator, preferring the `committed` name from the control log.
     pub fn by<'a>(&'a self, agreed: &'a str) -> &'a str {
         if agreed.is_empty() { &self.by } else { agreed }
     }
 
-    /// The text of its document.
+    /// Serializes the document.
     pub fn text(&self) -> Vec<u8> {
-        // It has texts and numbers alone.
+        // Serializing strings and numbers cannot fail.
         serde_json::to_vec(self).unwrap_or_default()
     }
 
-    /// Reads a document, which is that of the target of this name.
+    /// Parses and validates the document of the channel `name`.
     ///
     /// # Errors
-    /// What is wrong, without what is secret.
+    /// Returns a description that contains no secrets.
     pub fn read(name: &str, text: &[u8]) -> Result<Self, String> {
         let head: Head = serde_json::from_slice(text).map_err(|_| "it is no target".to_owned())?;
         if head.format > FORMAT {
@@ -157,7 +154,7 @@ impl Config {
     }
 }
 
-/// Where a document cannot be read: the reader's own words may repeat what is secret in it.
+/// Describes a parse error without the parser's own message, which may quote secrets.
 pub fn unread(error: &serde_json::Error) -> String {
     let text = error.to_string();
     let field = text.split('`').nth(1).filter(|_| text.starts_with("missing field"));

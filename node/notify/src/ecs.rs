@@ -7,14 +7,14 @@ use pipeline::findings::view::{level, status};
 use serde_json::{Map, Value, json};
 use threat::Timestamp;
 
-/// The version that documents are of.
+/// The ECS version of the documents.
 const VERSION: &str = "8.17.0";
 
 fn time(at: Timestamp) -> Value {
     Instant::from_millisecond(at.millis()).map_or(Value::Null, |at| at.to_string().into())
 }
 
-/// The document of a finding.
+/// Formats a finding as an ECS document.
 pub fn document(change: &Change) -> Value {
     let record = &change.record;
     let parties = Parties::of(record);

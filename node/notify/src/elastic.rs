@@ -1,5 +1,5 @@
-//! Elasticsearch and what speaks like it, by `_bulk`: a document has the id of its message, so that
-//! what is sent again is there once.
+//! Delivers to Elasticsearch and compatible services through `_bulk`. Each document uses its
+//! message ID, so retries are idempotent.
 
 use super::change::Change;
 use super::config::Secret;
@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
-/// Findings of a request.
+/// Findings per request.
 const MOST: usize = 500;
 
 /// Error types that concern the content of one document. All others concern the index or the key.
@@ -23,31 +23,30 @@ const DOCUMENT_ERRORS: [&str; 4] = [
     "illegal_argument_exception",
 ];
 
-/// An index.
+/// An Elasticsearch index.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Elastic {
-    /// The address of the cluster.
+    /// URL of the cluster.
     #[schema(example = "https://elastic.example.com:9200")]
     url: String,
     /// The index or data stream.
     #[schema(example = "logs-watchfire.finding-default")]
     index: String,
-    /// An API key as Kibana shows it, or `NAME:PASSWORD`.
+    /// An API key as shown by Kibana, or `NAME:PASSWORD`.
     #[schema(value_type = String)]
     key: Secret,
 }
 
 impl Elastic {
-    /// An index of a cluster.
     pub const fn new(url: String, index: String, key: Secret) -> Self {
         Self { url, index, key }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         let fits = |b: u8| b.is_ascii_lowercase() || b.is_ascii_digit() || b"-_.".contains(&b);
         if self.index.is_empty() || !self.index.bytes().all(fits) || self.index.starts_with('.') {
@@ -56,7 +55,7 @@ impl Elastic {
         allowed.check_url(&self.url)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         format!("{}, index {}", place(&self.url), self.index)
     }
@@ -69,7 +68,7 @@ impl Elastic {
     }
 }
 
-/// What became of each document. One that is there already was sent before.
+/// Evaluates the result of each document. A conflict means that it was already delivered.
 fn each(answer: &Answer, sent: usize) -> Judged {
     let said: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
     let Some(items) = said["items"].as_array().filter(|items| items.len() == sent) else {

@@ -1,4 +1,4 @@
-//! A file in the folder of the node that sends, for whatever collects files.
+//! Delivers to a file in the sending node's data directory, for log collectors.
 
 use super::change::Change;
 use super::format::Format;
@@ -6,20 +6,19 @@ use super::sending::{Answer, Around, Feeds, Judged, Piece, Step};
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// Findings that are written at once.
+/// Findings per write.
 const MOST: usize = 1_000;
 
-/// A file, named after the target.
+/// A file named after the channel.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Lines {
-    /// How findings are written.
+    /// The output format.
     #[serde(default)]
     format: Format,
 }
 
 impl Lines {
-    /// A file in this form.
     pub const fn new(format: Format) -> Self {
         Self { format }
     }

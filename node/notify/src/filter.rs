@@ -1,4 +1,4 @@
-//! Which findings a target is told of, and when.
+//! Selects the findings that a channel receives, and its active hours.
 
 use cluster::replication::Record;
 use serde::de::Error as _;
@@ -10,55 +10,54 @@ use threat::entity::Entity;
 use threat::{Host, Severity, Text, ThreatClass, Timestamp};
 use utoipa::ToSchema;
 
-/// Hosts and networks that a target may name.
+/// Hosts and networks per filter.
 const HOSTS: usize = 100;
 
-/// Minutes of a day.
 const DAY: i64 = 24 * 60;
 
-/// The days of a week as they are typed; the first of 1970 was a Thursday.
+/// The weekday names, starting with that of the Unix epoch.
 const DAYS: [&str; 7] = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"];
 
-/// Which findings are wanted. All that is given has to hold.
+/// Selects findings. All given conditions must match.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields)]
 pub struct Filter {
-    /// At least so severe. People are told from `medium` on, unless told otherwise.
+    /// Minimum severity. Channels that people read default to `medium`.
     #[schema(value_type = Option<String>, example = "high")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub severity: Option<Severity>,
-    /// Of these classes; none for all.
+    /// Finding classes to include. Empty means all.
     #[schema(value_type = Vec<String>)]
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub classes: BTreeSet<ThreatClass>,
-    /// About these hosts and accounts: names, `*.example.com`, addresses and networks; none for
+    /// Hosts and accounts to include: names, `*.example.com`, addresses and networks. Empty means
     /// all.
     #[schema(value_type = Vec<String>)]
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub about: Vec<Text>,
-    /// Hours of duty. What is found at other times is told when they begin.
+    /// Active hours. Findings from other times are delivered when these start.
     #[schema(value_type = Option<String>, example = "Mon-Fri 08:00-18:00 +01:00")]
     #[serde(skip_serializing_if = "Option::is_none")]
     pub hours: Option<Hours>,
 }
 
 impl Filter {
-    /// Whether a threat is wanted.
+    /// Returns whether a finding matches. `default_severity` applies if the filter sets none.
     pub fn wants(&self, record: &Record, least: Severity) -> bool {
         record.gravity() >= self.severity.unwrap_or(least)
             && (self.classes.is_empty() || self.classes.contains(&record.class))
             && (self.about.is_empty() || self.about.iter().any(|one| is(one, &record.entity)))
     }
 
-    /// Whether somebody is on duty.
+    /// Returns whether `now` is within the active hours.
     pub fn is_on_duty(&self, now: Timestamp) -> bool {
         self.hours.is_none_or(|hours| hours.hold(now))
     }
 
-    /// Refuses what cannot be meant.
+    /// Validates the filter.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self) -> Result<(), String> {
         if self.about.len() > HOSTS {
             return Err(format!("about: at most {HOSTS} hosts and networks"));
@@ -76,7 +75,7 @@ fn net(text: &str) -> Option<ipnet::IpNet> {
     text.parse().ok()
 }
 
-/// Whether an entity is what somebody named.
+/// Returns whether `entity` matches a name, wildcard or network.
 fn is(named: &str, entity: &Entity) -> bool {
     if let (Entity::Host(Host::Ip(ip)), Some(net)) = (entity, net(named)) {
         return net.contains(ip);
@@ -87,15 +86,15 @@ fn is(named: &str, entity: &Entity) -> bool {
     })
 }
 
-/// Hours of duty by a fixed distance from UTC.
+/// Weekly active hours, at a fixed UTC offset.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Hours {
-    /// First and last day, by [`DAYS`].
+    /// The first and last day, as indices into [`DAYS`].
     days: (usize, usize),
-    /// Minutes of the day; an end before the beginning is of the next day.
+    /// Minutes since midnight. An end before the start is on the next day.
     from: i64,
     to: i64,
-    /// Minutes that clocks there are ahead of UTC.
+    /// The UTC offset in minutes.
     ahead: i64,
 }
 

@@ -1,4 +1,4 @@
-//! The forms in which programs get findings, one a line.
+//! The line formats of machine channels.
 
 use super::change::Change;
 use super::{cef, ecs, leef};
@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use utoipa::ToSchema;
 
-/// A form of findings.
+/// An output format for findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Format {
@@ -15,14 +15,14 @@ pub enum Format {
     Ocsf,
     /// The Elastic Common Schema as JSON.
     Ecs,
-    /// The Common Event Format of ArcSight.
+    /// ArcSight Common Event Format.
     Cef,
-    /// The Log Event Extended Format of QRadar.
+    /// QRadar Log Event Extended Format.
     Leef,
 }
 
 impl Format {
-    /// The line of a finding, without its end.
+    /// Formats a finding as one line, without a newline.
     pub fn line(self, change: &Change) -> String {
         match self {
             Self::Ocsf => ocsf(change).to_string(),
@@ -33,7 +33,7 @@ impl Format {
     }
 }
 
-/// A finding as OCSF has it. A message that is repeated keeps its id, whatever was counted since.
+/// Formats a finding as OCSF. A retried message keeps its ID even if the counts have grown.
 pub fn ocsf(change: &Change) -> Value {
     let threat = change.record.threat();
     let mut told = pipeline::findings::finding(&threat, &[], host::VERSION, change.activity);

@@ -1,4 +1,5 @@
-//! Jira Cloud, by its REST API v3: an attack is one issue, and what follows are comments on it.
+//! Delivers to Jira Cloud through its REST API v3. Each incident is one issue, and updates are
+//! comments.
 
 use super::config::Secret;
 use super::sending::{Answer, Around, Http, Judged, Piece, Step, Tells, judged};
@@ -11,25 +12,25 @@ use serde_json::{Value, json};
 use text::cut;
 use utoipa::ToSchema;
 
-/// Characters of a summary.
+/// The length of a summary, in characters.
 const SUMMARY: usize = 255;
 
-/// A project of Jira.
+/// A Jira Cloud project.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Jira {
-    /// The address of the site.
+    /// URL of the site.
     #[schema(example = "https://example.atlassian.net")]
     url: String,
-    /// The key of the project.
+    /// The project key.
     #[schema(example = "SOC")]
     project: String,
-    /// The mail address of the account.
+    /// Email address of the account.
     user: String,
-    /// Its API token.
+    /// The account's API token.
     #[schema(value_type = String)]
     token: Secret,
-    /// The type of the issues.
+    /// The issue type.
     #[serde(default = "task")]
     #[schema(default = "Task")]
     issue: String,
@@ -40,7 +41,6 @@ fn task() -> String {
 }
 
 impl Jira {
-    /// A project of a site, as an account sees it.
     pub fn new(
         url: String,
         project: String,
@@ -51,10 +51,10 @@ impl Jira {
         Self { url, project, user, token, issue: issue.unwrap_or_else(task) }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         let fits = |c: char| c.is_ascii_uppercase() || c.is_ascii_digit() || c == '_';
         if self.project.is_empty() || !self.project.chars().all(fits) {
@@ -66,7 +66,7 @@ impl Jira {
         allowed.check_url(&self.url)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         format!("{}, project {}", place(&self.url), self.project)
     }
@@ -123,12 +123,12 @@ impl Jira {
     }
 }
 
-/// By which the issue of an attack is found again.
+/// Returns the label that identifies an incident's issue.
 fn label(story: &Story) -> String {
     format!("watchfire-{}", story.lead)
 }
 
-/// The text as Jira's own format has it, in which marks are beside the text.
+/// Formats the text as Atlassian Document Format, which keeps markup separate from text.
 fn document(story: &Story) -> Value {
     let text = |text: String, marks: Value| json!({ "type": "text", "text": text, "marks": marks });
     let line = |name: &str, value: String| {
@@ -142,7 +142,7 @@ fn document(story: &Story) -> Value {
 }
 
 impl Tells for Jira {
-    /// It is looked first whether there is an issue: an answer may have got lost.
+    /// Searches for an existing issue first, since an earlier response may have been lost.
     fn step(&self, story: &Story, _: Around<'_>, answers: &[Answer]) -> Step {
         let [found, rest @ ..] = answers else {
             let jql = format!("project = \"{}\" AND labels = \"{}\"", self.project, label(story));
@@ -154,7 +154,7 @@ impl Tells for Jira {
         }
         let found: Value = serde_json::from_slice(&found.body).unwrap_or_default();
         let key = found["issues"][0]["key"].as_str();
-        // It comes from elsewhere and becomes part of a path.
+        // The key is untrusted and becomes part of a path.
         let key =
             key.filter(|key| key.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)));
         match (key, rest) {
@@ -205,7 +205,7 @@ mod tests {
         golden("jira.json", &format!("{issue:#}\n"));
         let created = Answer { status: 201, ..Answer::default() };
         assert!(matches!(jira.step(&story, around(), &[none, created]), Step::Over(Judged::Taken)));
-        // The answer to the first message was lost: the issue is there.
+        // The response to the first message was lost, so the issue already exists.
         assert!(matches!(
             jira.step(&story, around(), std::slice::from_ref(&one)),
             Step::Over(Judged::Taken)

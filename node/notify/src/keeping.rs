@@ -1,4 +1,5 @@
-//! What a node knows of targets and what they were told, and what it answers about them.
+//! The notification service. It holds channel configuration and delivery state, and serves admin
+//! requests.
 
 use super::config::Config;
 use super::limits::{FORGET_AFTER_MS, LOGGED, LOOK_EVERY, PAGE, PEER_TIME, TARGETS, TEST_TIME};
@@ -30,48 +31,43 @@ use tokio::sync::Notify;
 use tokio::task::{AbortHandle, JoinSet};
 use tokio::time::{sleep, timeout};
 
-/// What telling needs of its node.
+/// The dependencies of a [`Notifier`].
 pub struct Needs {
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// What is agreed on.
+    /// The control log.
     pub view: View,
-    /// Who this node is.
     pub me: Me,
-    /// Who owns what.
     pub cluster: Arc<dyn ClusterView>,
-    /// What is told.
+    /// The replicated findings.
     pub threats: Arc<Replication>,
-    /// The node's folder.
+    /// The node's data directory.
     pub data: PathBuf,
     /// Counts dropped notifications.
     pub losses: Losses,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
 
-/// Tells targets what is found, and answers about it.
+/// Delivers findings to notification channels and serves requests about them.
 pub struct Sinks {
     pub(super) needs: Needs,
     pub(super) notes: Notes,
     pub(super) statuses: Mutex<BTreeMap<String, Status>>,
     /// Delivery attempts since the start, by channel and outcome.
     pub(super) deliveries: Mutex<BTreeMap<String, BTreeMap<Outcome, u64>>>,
-    /// What targets were told, for as long as another node asks for it page by page.
+    /// Snapshots of delivery state that peers are reading page by page.
     asked: Mutex<BTreeMap<String, Arc<Told>>>,
-    /// A target was tested: what waits for it is sent at once.
+    /// Signalled after a channel test, so that its pending notifications are retried immediately.
     pub(super) tested: Notify,
 }
 
 impl Sinks {
-    /// Those of a node.
     pub fn new(needs: Needs) -> Arc<Self> {
         let notes = Notes::new(&needs.data);
         let (statuses, deliveries, asked) = Default::default();
         Arc::new(Self { needs, notes, statuses, deliveries, asked, tested: Notify::new() })
     }
 
-    /// Tells for as long as the node runs.
+    /// Returns a service that delivers notifications for the life of the node.
     pub fn service(self: &Arc<Self>) -> Service {
         let sinks = Arc::clone(self);
         Service::new("notify", move |_| {
@@ -80,7 +76,7 @@ impl Sinks {
         })
     }
 
-    /// Has a task for each target. Without one, it waits for something to be agreed on.
+    /// Runs one task per channel, following changes in the control log.
     async fn run(self: Arc<Self>) -> Result<(), ActorProcessingErr> {
         let Some(mut changes) = self.needs.view.changes() else {
             return std::future::pending().await;
@@ -109,10 +105,10 @@ impl Sinks {
             self.notes.keep(|name| named.contains_key(name));
             tokio::select! {
                 changed = changes.changed() => if changed.is_err() {
-                    // So has the node.
+                    // The node is shutting down.
                     return std::future::pending().await;
                 },
-                // A document that was agreed on takes a moment to come.
+                // A committed document takes a moment to arrive.
                 () = sleep(LOOK_EVERY), if running.len() < named.len() => {}
                 Some(ended) = tasks.join_next() => match ended {
                     Err(error) if error.is_panic() => return Err(error.into()),
@@ -122,7 +118,7 @@ impl Sinks {
         }
     }
 
-    /// The targets that are agreed on, each with the hash of its document and who gave it.
+    /// Returns the committed channels, each with its document's hash and author.
     pub(super) fn named(&self) -> BTreeMap<String, (String, String)> {
         let look = |log: &ControlLog| {
             let all = log.documents().all().iter();
@@ -135,7 +131,7 @@ impl Sinks {
         self.needs.view.read(look).unwrap_or_default()
     }
 
-    /// A target as it is agreed on, if its document is here and can be read.
+    /// Returns a channel's committed configuration, if its document is present and valid.
     fn config(&self, name: &str, hash: &str) -> Option<Config> {
         let text = Documents::open(&self.needs.data).text(&channel_document(name), hash)?;
         match Config::read(name, &text) {
@@ -147,14 +143,14 @@ impl Sinks {
         }
     }
 
-    /// Whether this node sends to a target.
+    /// Returns whether this node delivers to a channel.
     pub(super) fn sends_to(&self, name: &str) -> bool {
         let cluster = &self.needs.cluster;
         let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
         cluster.owner(shard as usize).is_some_and(|owner| cluster.acts(owner.workload))
     }
 
-    /// Changes how it is with a target.
+    /// Updates a channel's status.
     pub(super) fn set(&self, name: &str, change: impl FnOnce(&mut Status)) {
         let mut statuses = lock(&self.statuses);
         let status = statuses.entry(name.to_owned()).or_default();
@@ -162,28 +158,28 @@ impl Sinks {
         change(status);
     }
 
-    /// Another node sends to a target.
+    /// Clears the status of a channel that has moved to another node.
     pub(super) fn left(&self, name: &str) {
         lock(&self.statuses).remove(name);
     }
 
-    /// Adds to the log of messages.
+    /// Appends to the delivery log.
     pub(super) fn log(&self, noted: &[Noted]) {
         if let Err(error) = self.notes.log(noted) {
             tracing::warn!("what became of messages is not noted: {error}");
         }
     }
 
-    /// The time in milliseconds.
+    /// Returns the wall-clock time in milliseconds.
     pub(super) fn now(&self) -> i64 {
         self.needs.clock.wall().millis()
     }
 
-    /// Before a target is agreed on: what is there already need not be told to it. One that is only
-    /// changed misses nothing that it waits for.
+    /// Prepares a channel before it is committed, by marking existing findings as delivered. A
+    /// reconfigured channel keeps its pending notifications.
     ///
     /// # Errors
-    /// Why there can be no such target.
+    /// Fails if there are too many channels or the state cannot be stored.
     async fn begin(self: &Arc<Self>, name: &str) -> Result<(), String> {
         let named = self.named();
         let known = named.get(name).map(|(hash, _)| self.config(name, hash));
@@ -194,7 +190,7 @@ impl Sinks {
         let old = match known {
             None => None,
             Some(Some(config)) => Some(config.wanted),
-            // What it wanted is not known here.
+            // The previous filter is unknown on this node.
             Some(None) => return Ok(()),
         };
         let (now, mut all) = (self.now(), Vec::new());
@@ -208,7 +204,7 @@ impl Sinks {
         let news = News { threats: all, gone: None };
         let noted = self.on_disk(move |notes| notes.tell(&of, &news).map(|()| news.threats));
         let all = noted.await.map_err(|error| error.to_string())?;
-        // It need not be waited for: who sends to the target first asks all nodes.
+        // No need to wait: the delivering node first merges the state of all nodes.
         tokio::spawn(async move {
             for page in all.chunks(PAGE) {
                 sinks.tell_others(&name, News { threats: page.to_vec(), gone: None }).await;
@@ -217,7 +213,7 @@ impl Sinks {
         Ok(())
     }
 
-    /// Does what waits for the disk.
+    /// Runs `act` on the blocking thread pool.
     async fn on_disk<T: Send + 'static>(
         self: &Arc<Self>,
         act: impl FnOnce(&Notes) -> Result<T, Error> + Send + 'static,
@@ -226,13 +222,15 @@ impl Sinks {
         tokio::task::spawn_blocking(move || act(&sinks.notes)).await?
     }
 
-    /// Tells the other nodes what a target was told: one of them may be the next that sends to it.
+    /// Replicates a delivery state update to all peers, since any of them may take over the
+    /// channel.
     pub(super) async fn tell_others(&self, name: &str, news: News) {
         let ask = Ask::Tell(name.to_owned(), news);
         let tell = |address: String| {
             let ask = &ask;
             async move {
-                // Who does not hear of it repeats some messages, with the same ids.
+                // A peer that misses this repeats some messages after a takeover, with the same
+                // IDs.
                 let _ = rpc::call::<Self>(&self.needs.fabric, &address, ask, PEER_TIME).await;
             }
         };
@@ -240,10 +238,10 @@ impl Sinks {
         join_all(peers.into_iter().map(|peer| tell(peer.address))).await;
     }
 
-    /// What a target was told, as far as any node knows that can be asked.
+    /// Returns a channel's delivery state, merged from all reachable nodes.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Fails if the local state cannot be read or written.
     pub(super) async fn told(self: &Arc<Self>, name: &str) -> Result<Told, Error> {
         let mut told = self.own(name).await?;
         let peers = self.needs.cluster.peers();
@@ -259,7 +257,7 @@ impl Sinks {
         self.on_disk(move |notes| notes.replace(&name, &told).map(|()| told)).await
     }
 
-    /// What this node knows that a target was told, without threats that are gone.
+    /// Returns this node's delivery state for a channel, pruned of deleted findings.
     async fn own(self: &Arc<Self>, name: &str) -> Result<Told, Error> {
         let of = name.to_owned();
         let mut told = self.on_disk(move |notes| notes.told(&of)).await?;
@@ -271,7 +269,8 @@ impl Sinks {
         Ok(told)
     }
 
-    /// A page of it for another node. What was read for the first page is there until the last one.
+    /// Returns one page of delivery state for a peer. All pages come from the snapshot taken for
+    /// the first.
     async fn page(self: &Arc<Self>, name: String, after: Option<ThreatId>) -> Result<News, Error> {
         let known = after.and_then(|_| lock(&self.asked).get(&name).cloned());
         let told = match known {
@@ -304,7 +303,7 @@ impl Sinks {
         }
     }
 
-    /// Answers about targets.
+    /// Handles a request about channels.
     async fn answer(self: &Arc<Self>, caller: &Caller, ask: Ask) -> Said {
         let is_node = matches!(caller.identity.who, Who::Node { .. });
         let failed = |error: Error| Said::Failed(error.to_string());
@@ -312,7 +311,7 @@ impl Sinks {
             Ask::List => Said::Targets(self.list()),
             Ask::Log => Said::Log(self.notes.logged(LOGGED)),
             Ask::Test(name) => self.test(&name).await,
-            // Whoever asks begins with the first page, once a day or when it takes over.
+            // A peer starts from the first page, once a day or on takeover.
             Ask::Told(name, after) if is_node => {
                 self.page(name, after).await.map_or_else(failed, Said::Told)
             }
@@ -329,7 +328,7 @@ impl Sinks {
             let config = self.config(&name, &hash);
             let status = lock(&self.statuses).get(&name).cloned();
             match config {
-                // Another node may send to it since a moment ago.
+                // The channel may have just moved to another node.
                 Some(config) => {
                     TargetView::of(&config, &by, status.filter(|_| self.sends_to(&name)))
                 }

@@ -1,16 +1,16 @@
-//! LEEF 2.0, the Log Event Extended Format of QRadar.
+//! QRadar's Log Event Extended Format (LEEF) 2.0.
 
 use super::change::Change;
 use super::parties::{Parties, activity, joined, of_ten};
 use pipeline::findings::view::status;
 use text::visible;
 
-/// What may set fields apart. The last one is in no value that is visible; relays that make it
-/// visible, too, would join all fields.
+/// Candidate field delimiters. Tab never occurs in an escaped value, but it is the last resort
+/// because relays that escape it would merge all fields.
 const DELIMITERS: [char; 4] = ['^', '~', '`', '\t'];
 
-/// The line of a finding. The format has no escapes, so its fields are set apart by what is in none
-/// of them.
+/// Formats a finding as a LEEF line. The format has no escaping, so the delimiter is chosen to
+/// occur in no field.
 pub fn line(change: &Change) -> String {
     let record = &change.record;
     let parties = Parties::of(record);
@@ -54,7 +54,7 @@ mod tests {
         let ordinary = line(&Change::since(None, record("10.0.0.5", Severity::High)));
         let hostile = line(&Change::since(None, hostile()));
         assert!(!hostile.contains(['\r', '\n']));
-        // No text of a log is a field of its own.
+        // Log content cannot inject a field.
         assert!(
             hostile.contains("|x7E|")
                 && hostile.split('~').skip(1).all(|field| {

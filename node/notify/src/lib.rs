@@ -1,15 +1,17 @@
-//! Findings told elsewhere: to people where they look, and to programs such as a SIEM.
+//! Notification channels, which deliver findings to people and to systems such as a SIEM.
 //!
-//! The threats that all nodes share are the queue. For each target a node keeps what it last told
-//! of each threat ([`told`]), and sends what differs from the threats as they are. A target that is
-//! away costs no memory, misses nothing, and gets the latest of each threat once it is back.
+//! The replicated findings serve as the queue. For each channel, a node stores the last delivered
+//! state of each finding ([`delivery_state`]) and sends the differences. An unreachable channel
+//! therefore costs no memory, misses nothing, and receives the latest state of each finding when it
+//! recovers.
 //!
-//! One node sends to a target at a time: the owner of the workload that the target's name falls
-//! into. It tells the others what it sent, and who takes over asks all for it. What was sent in
-//! between is sent again with the same id.
+//! One node delivers to a channel at a time: the owner of the workload that the channel's name
+//! hashes to. It replicates its delivery state, and a successor merges the state of all nodes.
+//! Delivery is at least once: a notification sent just before a takeover is repeated with the same
+//! ID.
 //!
-//! What is sent is made without sending anything, by a file for each kind of target. The targets
-//! are documents that all nodes get ([`config`]).
+//! Each channel type has a module that builds its payloads without I/O. Channel configurations are
+//! cluster-wide documents ([`config`]).
 
 pub mod adapters;
 mod cef;

@@ -1,62 +1,62 @@
-//! The limits of telling, each with its why.
+//! The limits of notification delivery and the reasons for their values.
 
 use std::time::Duration;
 
-/// How often it is looked for what is new: a message comes so much later at most.
+/// The interval between scans for changes, and so the added delivery latency.
 pub const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// The same for people: what belongs together comes within some seconds, and is one message.
+/// The scan interval for human channels. Related findings arrive within seconds and become one
+/// message.
 pub const FOLD_EVERY: Duration = Duration::from_secs(5);
 
-/// A look at all threats is followed by a pause of so many times its length, so that a million
-/// threats take one part in so many of a processor.
+/// The pause after a scan of all findings, as a multiple of its duration. This bounds the CPU share
+/// even with a million findings.
 pub const IDLE: u32 = 30;
 
-/// Findings that are taken from the threats at once: they take some megabytes.
+/// Changes collected per scan. They take a few megabytes.
 pub const FOUND: usize = 1_000;
 
-/// Open threats that are folded into attacks: as many as incidents are made of.
+/// Open findings that are grouped into incidents, the same limit as elsewhere.
 pub const FOLDED: usize = 10_000;
 
-/// Messages to people within [`WINDOW`]: what a person can read. The last one tells how many more
-/// attacks there are.
+/// Messages per [`RATE_WINDOW`] on a human channel: as many as a person can read. The last one
+/// summarizes the remaining incidents.
 pub const MESSAGES: usize = 10;
 
-/// The time for [`MESSAGES`].
+/// The window for [`MAX_MESSAGES`].
 pub const WINDOW: Duration = Duration::from_secs(600);
 
-/// Pauses after a failure: the first, and the longest, so that a target which is back gets
-/// everything within minutes.
+/// The first backoff after a failure.
 pub const FIRST_PAUSE: Duration = Duration::from_secs(1);
-/// The longest pause.
+/// The longest backoff. A recovered channel catches up within minutes.
 pub const LONGEST_PAUSE: Duration = Duration::from_secs(300);
 
-/// The longest pause that a target may ask for.
+/// The longest `Retry-After` that is honoured, in seconds.
 pub const RETRY_AFTER: u64 = 3_600;
 
-/// What was told of threats that are gone is forgotten after so long: by then, a node that has just
-/// joined knows all threats.
+/// The time for which the delivery state of deleted findings is retained. By then a newly joined
+/// node knows all findings.
 pub const FORGET_AFTER_MS: i64 = 24 * 3_600 * 1_000;
 
-/// After so long whoever sends looks anew at what nodes know of what was told, which is also when
-/// they forget.
+/// The interval at which the delivering node merges its peers' state again, which also prunes it.
 pub const REFRESH: Duration = Duration::from_secs(24 * 3_600);
 
-/// How long somebody waits for a target to take a message of a test: a link over which nothing
-/// comes is given up after five seconds. What becomes of it later is in the log.
+/// The time a caller waits for a channel test. An idle connection is closed after five seconds; a
+/// later result appears in the delivery log.
 pub const TEST_TIME: Duration = Duration::from_secs(4);
 
-/// Entries of what was told that nodes exchange at once, as JSON within a frame.
+/// Delivery state entries per page, so that the JSON fits into a frame.
 pub const PAGE: usize = 20_000;
 
-/// How often the other nodes are told what was sent: who takes over repeats as much at most.
+/// The interval between replications of delivery state, and so the deliveries that a takeover can
+/// repeat.
 pub const SHARE_EVERY: Duration = Duration::from_millis(200);
 
-/// Time for another node to say what it knows.
+/// The timeout of a request to a peer.
 pub const PEER_TIME: Duration = Duration::from_secs(3);
 
-/// Lines of the log of messages that a node tells.
+/// Delivery log entries per response.
 pub const LOGGED: usize = 500;
 
-/// Targets of a cluster: each is looked for in all threats.
+/// Channels per cluster. Each one scans all findings.
 pub const TARGETS: usize = 32;

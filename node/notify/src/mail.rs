@@ -1,4 +1,4 @@
-//! Mail by SMTP, as plain text.
+//! Delivers plain-text email over SMTP.
 
 use super::config::Secret;
 use super::sending::{Answer, Around, Judged, Piece, Step, Tells};
@@ -13,79 +13,75 @@ use std::time::{Duration, UNIX_EPOCH};
 use text::visible;
 use utoipa::ToSchema;
 
-/// The port on which TLS is there from the beginning; on others it is begun by `STARTTLS`.
+/// The port for implicit TLS. Other ports use `STARTTLS`.
 const WRAPPED: &str = ":465";
 
-/// Addresses that mail goes to.
+/// Recipients per channel.
 const MOST: usize = 50;
 
-/// Addresses of people.
+/// An email channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Mail {
-    /// Who is told.
+    /// Recipient addresses.
     #[schema(example = json!(["soc@example.com"]))]
     to: Vec<String>,
-    /// Who tells.
+    /// Sender address.
     #[schema(example = "watchfire@example.com")]
     from: String,
-    /// The server that takes mail, with its port: 465, or 587 for `STARTTLS`.
+    /// SMTP server and port: 465 for implicit TLS, or 587 for `STARTTLS`.
     #[schema(example = "smtp.example.com:465")]
     server: String,
-    /// The account there, if it wants one.
+    /// User name, if the server requires authentication.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     user: Option<String>,
-    /// Its password.
+    /// The user's password.
     #[serde(default)]
     #[schema(value_type = String)]
     password: Secret,
-    /// Whether the server speaks no TLS.
+    /// Connect without TLS.
     #[serde(default)]
     tcp: bool,
 }
 
-/// How a connection gets its TLS.
+/// The TLS mode of an SMTP connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Tls {
-    /// Not at all.
     None,
-    /// From the beginning.
+    /// TLS from the start of the connection.
     Wrapped,
-    /// By `STARTTLS`, and nothing is sent without it.
+    /// Mandatory `STARTTLS`.
     Started,
 }
 
-/// A letter for a server.
+/// An email with its delivery settings.
 #[derive(Clone, PartialEq)]
 pub struct Letter {
-    /// The host and port of the server.
+    /// The server's `host:port`.
     pub server: String,
-    /// How it speaks TLS.
     pub tls: Tls,
-    /// The account there.
+    /// The user name and password.
     pub account: Option<(String, Secret)>,
-    /// From whom to whom.
     pub envelope: Envelope,
-    /// All of it.
+    /// The formatted message, including headers.
     pub text: Vec<u8>,
 }
 
 impl Mail {
-    /// Mail to some addresses, from another one.
     pub fn new(to: Vec<String>, from: String, server: String, tcp: bool) -> Self {
         Self { to, from, server, user: None, password: Secret::default(), tcp }
     }
 
-    /// With an account at the server.
+    /// Sets the SMTP credentials.
     #[must_use]
     pub fn with(self, user: String, password: Secret) -> Self {
         Self { user: Some(user), password, ..self }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         if self.to.is_empty() || self.to.len() > MOST {
             return Err(format!("to: one to {MOST} addresses"));
@@ -97,7 +93,7 @@ impl Mail {
         allowed.check_server(&self.server, self.tcp)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         format!("{} by {}", self.to.join(", "), self.server)
     }
@@ -111,7 +107,7 @@ impl Mail {
             .from(Mailbox::new(Some("Watchfire".into()), from.clone()))
             .subject(visible(&story.title()))
             .date(at)
-            // Messages of one attack are one conversation.
+            // Thread the messages of one incident.
             .references(format!("<{}@watchfire>", story.lead))
             .message_id(Some(format!("<{}@watchfire>", story.id())))
             .header(ContentType::TEXT_PLAIN);

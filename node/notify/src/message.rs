@@ -1,4 +1,5 @@
-//! What nodes are asked about targets, by operators and by each other. It travels as JSON.
+//! Requests and responses about notification channels, from operators and peers. They are sent as
+//! JSON.
 
 use super::config::Config;
 use super::filter::Filter;
@@ -8,62 +9,62 @@ use serde::{Deserialize, Serialize};
 use threat::ThreatId;
 use utoipa::ToSchema;
 
-/// What stands for the kind and place of a target that a node cannot read.
+/// The placeholder for the kind and destination of a channel that a node cannot read.
 const UNREAD: &str = "?";
 
-/// What a node is asked.
+/// A request about notification channels.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Ask {
-    /// All targets, and how it is with those that the node sends to.
+    /// Lists all channels, with the status of those that this node delivers to.
     List,
-    /// What the node sent of late.
+    /// Returns the node's recent deliveries.
     Log,
-    /// Send a message to a target, if this node is the one that sends to it.
+    /// Sends a test message, if this node delivers to the channel.
     Test(String),
-    /// What a target was told, after a threat. Between nodes.
+    /// Returns the page of a channel's delivery state after a finding. Only for nodes.
     Told(String, Option<ThreatId>),
-    /// What a target was told just now. Between nodes.
+    /// Replicates an update to a channel's delivery state. Only for nodes.
     Tell(String, News),
 }
 
-/// What a node says.
+/// The response to a [`NotifyRequest`].
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Said {
-    /// All targets.
+    /// All channels.
     Targets(Vec<View>),
-    /// What it sent, the latest last.
+    /// The recent deliveries, oldest first.
     Log(Vec<Noted>),
-    /// Another node sends to it.
+    /// Another node delivers to the channel.
     Elsewhere,
-    /// What was asked is done.
+    /// The request succeeded.
     Done,
-    /// What a target was told.
+    /// A page of delivery state.
     Told(News),
-    /// It was not done, for this reason.
+    /// The request failed, for this reason.
     Failed(String),
 }
 
-/// A target, without what is secret.
+/// A notification channel, without its secrets.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 pub struct View {
-    /// Its name.
+    /// Name of the channel.
     pub name: String,
-    /// What it is: `webhook`, `slack` and so on.
+    /// Type of the channel, such as `webhook` or `slack`.
     pub kind: String,
-    /// Where it is: a host, but not the whole address.
+    /// Destination host, without the full URL.
     pub place: String,
-    /// Which findings it is told of.
+    /// Selects the findings to deliver.
     pub filter: Filter,
-    /// Who added it.
+    /// The user that added the channel.
     pub by: String,
-    /// How it is; nothing while no node sends to it.
+    /// Delivery status. Null while no node delivers to the channel.
     pub status: Option<Status>,
 }
 
 impl View {
-    /// That of a target that somebody of this name added.
+    /// Creates the view of a channel that the user `by` added.
     pub fn of(config: &Config, by: &str, status: Option<Status>) -> Self {
         let mut filter = config.wanted.filter.clone();
         filter.severity = Some(filter.severity.unwrap_or(config.wanted.least()));
@@ -72,59 +73,60 @@ impl View {
         Self { name: config.name.clone(), kind, place, filter, by: config.by(by).into(), status }
     }
 
-    /// How much the node knows that tells of it: whether it could read it, and how it is.
+    /// Ranks the completeness of this view: whether the configuration was readable, and whether it
+    /// has a status.
     pub fn knows(&self) -> (bool, bool) {
         (self.kind != UNREAD, self.status.is_some())
     }
 
-    /// That of one whose document is not here or cannot be read.
+    /// Creates the view of a channel whose document is missing or invalid.
     pub fn unread(name: String, by: String, status: Option<Status>) -> Self {
         let (kind, place, filter) = (UNREAD.into(), UNREAD.into(), Filter::default());
         Self { name, kind, place, filter, by, status }
     }
 }
 
-/// How it is with a target.
+/// The delivery status of a channel.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Status {
-    /// The node that sends to it.
+    /// The node that delivers to the channel.
     pub node: String,
-    /// When it took the last message.
+    /// Time of the last successful delivery.
     pub last: Option<String>,
-    /// Findings that are still to be told; at least so many.
+    /// Lower bound on the number of pending notifications.
     pub waiting: usize,
-    /// Why nothing is sent now.
+    /// The error that currently blocks delivery.
     pub problem: Option<String>,
 }
 
-/// What became of a message.
+/// The outcome of a delivery attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
-    /// It was taken.
+    /// The message was accepted.
     Sent,
-    /// It was refused for good, and is not sent again.
+    /// The message was rejected permanently and will not be retried.
     Refused,
-    /// It was not taken, and is sent again.
+    /// The attempt failed and will be retried.
     Failed,
 }
 
-/// A line of the log of messages.
+/// An entry of the delivery log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Noted {
-    /// When.
+    /// Time of the attempt.
     pub at: String,
-    /// The target.
+    /// Name of the channel.
     pub target: String,
-    /// The node that sent.
+    /// The node that sent the message.
     pub node: String,
-    /// The id of the message: a repeated one has the same.
+    /// Message ID, which is the same on retries.
     pub id: String,
-    /// What it told of.
+    /// Summary of the message.
     pub what: String,
-    /// What became of it.
+    /// Outcome of the attempt.
     pub outcome: Outcome,
-    /// Why it was not taken.
+    /// The reason for a failure or rejection.
     pub why: Option<String>,
 }
 

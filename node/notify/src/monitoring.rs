@@ -15,7 +15,7 @@ impl Sinks {
         *deliveries.entry(channel.to_owned()).or_default().entry(outcome).or_default() += 1;
     }
 
-    /// Returns every channel with its status, which is empty unless this node sends to it.
+    /// Returns every channel with its status, which is empty unless this node delivers to it.
     fn channels(&self) -> Vec<(String, Status)> {
         let status = |name: String| {
             let status = lock(&self.statuses).get(&name).cloned();

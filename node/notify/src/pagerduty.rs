@@ -1,4 +1,5 @@
-//! PagerDuty, by its Events API v2: an attack is one alert, which resolves once it is closed.
+//! Delivers to PagerDuty through its Events API v2. Each incident is one alert, which is resolved
+//! when the incident is closed.
 
 use super::config::Secret;
 use super::sending::{Answer, Around, Http, Step, Tells, once};
@@ -10,20 +11,21 @@ use text::{cut, visible};
 use threat::Severity;
 use utoipa::ToSchema;
 
-/// Where events go unless the account is in Europe.
+/// The default endpoint, for accounts outside Europe.
 const EVENTS: &str = "https://events.pagerduty.com/v2/enqueue";
 
-/// Characters of a summary.
+/// The length of a summary, in characters.
 const SUMMARY: usize = 1_024;
 
-/// A service of PagerDuty.
+/// A PagerDuty service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct PagerDuty {
     /// The integration key of the service.
     #[schema(value_type = String)]
     key: Secret,
-    /// Where events go: `https://events.eu.pagerduty.com/v2/enqueue` for accounts in Europe.
+    /// The events endpoint. Use `https://events.eu.pagerduty.com/v2/enqueue` for accounts in
+    /// Europe.
     #[serde(default = "events")]
     #[schema(default = "https://events.pagerduty.com/v2/enqueue")]
     url: String,
@@ -34,15 +36,14 @@ fn events() -> String {
 }
 
 impl PagerDuty {
-    /// The service with this key.
     pub fn new(key: Secret, url: Option<String>) -> Self {
         Self { key, url: url.unwrap_or_else(events) }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         if self.key.show().is_empty() {
             return Err("key: the integration key of a service".into());
@@ -50,7 +51,7 @@ impl PagerDuty {
         allowed.check_url(&self.url)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         place(&self.url)
     }

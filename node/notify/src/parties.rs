@@ -1,4 +1,4 @@
-//! Who did it and to whom, as formats with fields of their own for each want it.
+//! Extracts a finding's source and target, for formats that have dedicated fields for them.
 
 use cluster::replication::Record;
 use detection::incidents::target_host;
@@ -6,25 +6,20 @@ use std::net::IpAddr;
 use threat::entity::Entity;
 use threat::{Host, Severity};
 
-/// The parties of a finding. Texts are as logs have them.
+/// The source and target of a finding. Strings are unescaped log content.
 #[derive(Debug, Default)]
 pub struct Parties {
-    /// The address that it is about.
     pub source_ip: Option<IpAddr>,
-    /// The name of the host that it is about.
     pub source_host: Option<String>,
-    /// The account that it is about.
     pub user: Option<String>,
-    /// The address of a target.
     pub target_ip: Option<IpAddr>,
-    /// The name of a target.
     pub target_host: Option<String>,
-    /// Its port.
+    /// The target's port.
     pub port: Option<u16>,
 }
 
 impl Parties {
-    /// Those of a record.
+    /// Extracts the finding's entity and its first host target.
     pub fn of(record: &Record) -> Self {
         let mut all = Self::default();
         match &record.entity {
@@ -44,7 +39,7 @@ impl Parties {
     }
 }
 
-/// A severity from 1 to 10.
+/// Maps a severity to a scale from 1 to 10.
 pub const fn of_ten(severity: Severity) -> u8 {
     match severity {
         Severity::Informational => 1,
@@ -55,7 +50,7 @@ pub const fn of_ten(severity: Severity) -> u8 {
     }
 }
 
-/// What happened to a finding, in a word.
+/// Returns the name of an activity.
 pub const fn activity(activity: pipeline::findings::Activity) -> &'static str {
     match activity {
         pipeline::findings::Activity::Create => "created",
@@ -64,7 +59,7 @@ pub const fn activity(activity: pipeline::findings::Activity) -> &'static str {
     }
 }
 
-/// Texts in one.
+/// Joins a sample's strings with commas.
 pub fn joined(sample: &regions::threats::Sample) -> String {
     sample.iter().map(|text| &**text).collect::<Vec<_>>().join(", ")
 }

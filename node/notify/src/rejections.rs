@@ -16,7 +16,7 @@ const MAX_STRIKES: u8 = 2;
 /// Failed retries in a row after which a round stops retrying: the channel is still broken.
 const MAX_FAILED_RETRIES: usize = 3;
 
-/// What to do with a message that was just rejected.
+/// The action to take on a message that was just rejected.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Decision {
     /// Keep it pending. This was its first rejection.

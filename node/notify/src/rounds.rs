@@ -1,5 +1,5 @@
-//! The rounds of one target: look for what it was not told, send it, note that. It is in one node
-//! at a time.
+//! The delivery loop of one channel: find undelivered changes, send them and record them. It runs
+//! on one node at a time.
 
 use super::change::Change;
 use super::config::Config;
@@ -28,45 +28,45 @@ use threat::{ThreatId, Timestamp};
 use tokio::task::JoinHandle;
 use tokio::time::sleep;
 
-/// Why a round ended early.
+/// A failure that ended a round early.
 struct Trouble {
     why: String,
-    /// After how many seconds the target wants to be asked again.
+    /// The channel's requested retry delay, in seconds.
     after: Option<u64>,
 }
 
-/// What a round left.
+/// The result of a completed round.
 struct Rest {
-    /// Whether there is nothing left to tell.
+    /// Whether nothing is left to deliver.
     whole: bool,
-    /// The pause after it.
+    /// The pause before the next round.
     pause: Duration,
 }
 
-/// What was told, and what is known of a target for as long as this node sends to it.
+/// The delivery loop's state while this node delivers to a channel.
 pub struct Rounds {
     sinks: Arc<Sinks>,
     config: Arc<Config>,
     told: Told,
     way: Arc<Outgoing>,
-    /// What other nodes do not know yet.
+    /// The updates not yet replicated to peers.
     news: News,
     telling: Option<JoinHandle<()>>,
-    /// When they were told last.
+    /// The time of the last replication.
     shared: Duration,
-    /// The threats as they were when there was nothing left to tell.
+    /// The digest of the findings when nothing was left to deliver.
     quiet: Option<u64>,
-    /// Failures since something was taken.
+    /// Failures since the last success.
     failures: u32,
-    /// All failures.
+    /// Failures in total.
     troubles: usize,
     /// Messages that were rejected and are still pending.
     rejections: Rejections,
-    /// Messages to people that were not taken.
+    /// The IDs of failed messages on a human channel.
     failed: BTreeSet<String>,
-    /// How many findings are sent at once.
+    /// The current batch size.
     batch: usize,
-    /// When the current window began, and how many messages were sent in it.
+    /// The start of the rate limit window, and the messages sent in it.
     window: (Duration, usize),
 }
 
@@ -77,7 +77,7 @@ impl Rest {
 }
 
 impl Rounds {
-    /// Goes round whenever this node is the one that sends to the target.
+    /// Runs delivery rounds whenever this node owns the channel.
     pub async fn run(sinks: Arc<Sinks>, config: Config) {
         let (config, name) = (Arc::new(config.clone()), config.name);
         loop {
@@ -132,7 +132,7 @@ impl Rounds {
         }
     }
 
-    /// Tells what there is to tell; gives the pause after it.
+    /// Delivers pending notifications and returns the pause before the next round.
     async fn round(&mut self) -> Duration {
         self.tell_others();
         let (config, sinks) = (Arc::clone(&self.config), Arc::clone(&self.sinks));
@@ -164,7 +164,7 @@ impl Rounds {
                 let grown = FIRST_PAUSE * 2u32.saturating_pow(self.failures.min(16));
                 self.failures += 1;
                 sinks.set(&config.name, |status| status.problem = Some(why));
-                // Nodes that lost the same target do not come back to it at once.
+                // Add jitter, so that nodes do not all retry a recovering service at once.
                 let jitter = grown.min(LONGEST_PAUSE).mul_f64(0.8 + (random() % 400) as f64 / 1e3);
                 pause.unwrap_or_default().max(jitter)
             }
@@ -175,7 +175,7 @@ impl Rounds {
         self.sinks.needs.clock.wall()
     }
 
-    /// Sends changes of findings to a program.
+    /// Delivers finding updates to a machine channel.
     async fn feed(&mut self) -> Result<Rest, Trouble> {
         let (config, began) = (Arc::clone(&self.config), self.sinks.needs.clock.now());
         let Way::Programs(feeds) = config.wanted.target.way() else { return Ok(Rest::none()) };
@@ -202,7 +202,7 @@ impl Rounds {
                 Judged::Taken => self.took(now, &[]),
                 Judged::Partly(some) => self.took(now, &some),
                 Judged::Refused(_) if now.len() > 1 => {
-                    // It is found which of them it was.
+                    // Bisect to find the rejected message.
                     self.batch = now.len() / 2;
                     continue;
                 }
@@ -227,7 +227,7 @@ impl Rounds {
         let (told, wanted, rejections) = (&self.told, &self.config.wanted, &self.rejections);
         let (mut found, mut held) = (Vec::new(), Vec::new());
         let look = |record: &Record| {
-            // Rejected messages have their own room, so that they cannot crowd out new ones.
+            // Rejected messages have their own limit, so that they cannot crowd out new ones.
             let list = if rejections.is_held(record.id) { &mut held } else { &mut found };
             if list.len() < FOUND
                 && told.lacks(record)
@@ -240,7 +240,7 @@ impl Rounds {
         let is_cut = found.len() == FOUND;
         found.sort_by_key(|change| (change.record.last_seen, change.record.id));
         held.sort_by_key(|change| rejections.turn(change.record.id));
-        // One that has a target fail must not hold up the others for ever.
+        // Rotate, so that a message that makes the channel fail cannot block the others.
         for list in [&mut found, &mut held] {
             let first = self.troubles % list.len().max(1);
             list.rotate_left(first);
@@ -258,7 +258,7 @@ impl Rounds {
         self.mark(changes.iter().map(mark).collect());
     }
 
-    /// Notes that findings were taken, but for some that were refused for good.
+    /// Records a delivered batch, of which `refused` were rejected permanently.
     fn took(&mut self, changes: &[Change], refused: &[(usize, String)]) {
         self.failures = 0;
         self.rejections.accept(changes.iter().map(|change| change.record.id));
@@ -273,7 +273,7 @@ impl Rounds {
         self.sinks.log(&noted);
     }
 
-    /// Tells people of attacks.
+    /// Delivers incident notices to a human channel.
     async fn tell_people(&mut self) -> Result<Rest, Trouble> {
         let (config, clock) = (Arc::clone(&self.config), Arc::clone(&self.sinks.needs.clock));
         let Way::People(tells) = config.wanted.target.way() else { return Ok(Rest::none()) };
@@ -286,7 +286,7 @@ impl Rounds {
         }
         let all = folded.stories.len();
         let mut stories = limit(folded.stories, MESSAGES.saturating_sub(self.window.1));
-        // One that has a target fail must not hold up the others.
+        // Send failed messages last, so that they cannot block the others.
         stories.sort_by_key(|story| {
             (self.failed.contains(&story.id()), self.rejections.turn(story.lead))
         });
@@ -319,12 +319,12 @@ impl Rounds {
             self.mark(story.told());
         }
         self.rejections.end_round(held, clock.now());
-        // What found no room is told when there is some.
+        // Notices over the rate limit stay pending.
         self.waits_for(pending);
         Ok(Rest { whole: told == all, pause: pause.max(FOLD_EVERY) })
     }
 
-    /// Records an accepted message to people. `undelivered` names recipients that were rejected.
+    /// Records an accepted notice. `undelivered` names recipients that were rejected.
     fn took_story(&mut self, story: &Story, undelivered: Option<String>) {
         self.failures = 0;
         self.rejections.accept([story.lead]);
@@ -336,7 +336,7 @@ impl Rounds {
         self.sinks.log(&[self.noted(&story.id(), &story.title(), Outcome::Sent, undelivered)]);
     }
 
-    /// What is to be folded: what is new, and what it may belong to.
+    /// Returns the findings to group: undelivered ones, and recent ones that they may belong with.
     async fn known(&self) -> BTreeMap<ThreatId, Known> {
         let (told, wanted, now) = (&self.told, &self.config.wanted, self.sinks.now());
         let mut best: BTreeMap<(bool, Rank), Known> = BTreeMap::new();
@@ -354,7 +354,7 @@ impl Rounds {
         best.into_values().map(|known| (known.0.id, known)).collect()
     }
 
-    /// Sends a message step by step.
+    /// Sends a message, one step at a time.
     async fn deliver(&self, step: impl Fn(Around<'_>, &[Answer]) -> Step + Send) -> Judged {
         deliver(&self.sinks, &self.way, &self.config.wanted.target, step).await
     }
@@ -390,7 +390,7 @@ impl Rounds {
         };
         self.troubles += 1;
         self.sinks.count(&self.config.name, Outcome::Failed);
-        // Later ones say the same.
+        // Log only the first failure of a series.
         if self.failures == 0 {
             self.sinks.log(&[self.noted(id, what, Outcome::Failed, Some(why.clone()))]);
         }
@@ -418,7 +418,7 @@ impl Rounds {
 
     fn mark(&mut self, mut threats: Vec<(ThreatId, Entry)>) {
         for (id, entry) in &mut threats {
-            // The clock of who sent before may be ahead of this one.
+            // The previous sender's clock may be ahead of this one.
             let after = self.told.get(*id).map_or(0, |known| known.at + 1);
             entry.at = entry.at.max(after);
         }
@@ -427,7 +427,7 @@ impl Rounds {
         }
     }
 
-    /// Notes what was told, here and soon in the other nodes.
+    /// Applies a delivery state update, persists it and queues it for replication.
     fn know(&mut self, news: News) {
         self.told.join(&news);
         if let Err(error) = self.sinks.notes.tell(&self.config.name, &news) {
@@ -438,7 +438,7 @@ impl Rounds {
         self.tell_others();
     }
 
-    /// Tells the others what is new, now and then, unless they are still told what was before.
+    /// Replicates queued updates, with a rate limit and one request at a time.
     fn tell_others(&mut self) {
         let now = self.sinks.needs.clock.now();
         let is_telling = self.telling.as_ref().is_some_and(|task| !task.is_finished());
@@ -456,7 +456,7 @@ fn way(sinks: &Sinks, config: &Config) -> Arc<Outgoing> {
     Arc::new(Outgoing::new(config.wanted.allowed(), sinks.notes.lines(&config.name)))
 }
 
-/// What a finding is, in a few words.
+/// Returns a short title for a finding.
 fn title(record: &Record) -> String {
     visible(&format!("{}: {}", record.class.title(), record.entity))
 }
@@ -482,10 +482,10 @@ async fn deliver(
     }
 }
 
-/// Sends a message that says that it is a test.
+/// Sends a test message.
 ///
 /// # Errors
-/// Why it was not taken.
+/// Returns the reason it was not accepted.
 pub async fn test(sinks: &Sinks, config: &Config) -> Result<(), String> {
     let (way, target) = (way(sinks, config), &config.wanted.target);
     let sent = async {
@@ -524,7 +524,7 @@ mod tests {
     async fn a_message_that_is_refused_holds_up_no_other() {
         let (server, letters) = mail_server(|line| line.contains("10.0.0.1"));
         let node = TestNode::start().await;
-        // The gravest is told first.
+        // The most severe finding is sent first.
         let all = [(1, Severity::Critical), (2, Severity::High), (3, Severity::High)];
         let all = all.map(|(n, severity)| record(&format!("10.0.0.{n}"), severity));
         node.running.member.replication().fold(all.into()).await.unwrap();

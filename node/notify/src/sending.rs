@@ -1,55 +1,50 @@
-//! What is sent, and what an answer to it means: without sending anything.
+//! The sans-I/O interface of channels: the payloads to send, and the interpretation of responses.
 
 use super::change::Change;
 use super::mail::Letter;
 use super::stories::Story;
 use threat::Timestamp;
 
-/// Something to be sent in one piece.
+/// One unit of outbound data.
 #[derive(Clone, PartialEq)]
 pub enum Piece {
-    /// By HTTP.
     Http(Http),
-    /// Bytes over a connection of its own, whose end says that they were read.
+    /// Bytes on a dedicated connection, whose close confirms that they were read.
     Stream(Stream),
-    /// Mail.
     Letter(Letter),
-    /// Lines for the file of a target.
+    /// Lines for a file channel.
     Lines(String),
 }
 
-/// Bytes for a server.
+/// Bytes to send over TCP.
 #[derive(Clone, PartialEq, Eq)]
 pub struct Stream {
-    /// Its host and port.
+    /// The server's `host:port`.
     pub server: String,
-    /// Whether it speaks TLS.
+    /// Whether to use TLS.
     pub tls: bool,
-    /// What is sent.
     pub bytes: Vec<u8>,
 }
 
-/// A request by HTTP. It has secrets, so it is never shown.
+/// An HTTP request. It contains secrets, so it does not implement `Debug`.
 #[derive(Clone, PartialEq)]
 pub struct Http {
     /// `GET` or `POST`.
     pub method: &'static str,
-    /// Where to.
     pub url: String,
-    /// Beside the usual ones.
+    /// Headers in addition to the defaults.
     pub headers: Vec<(&'static str, String)>,
-    /// What is sent.
     pub body: Vec<u8>,
 }
 
 impl Http {
-    /// JSON for an address.
+    /// Creates a POST request with a JSON body.
     pub fn json(url: &str, body: &serde_json::Value) -> Self {
         let headers = vec![("content-type", "application/json".into())];
         Self { method: "POST", url: url.into(), headers, body: body.to_string().into() }
     }
 
-    /// With one more header.
+    /// Adds a header.
     #[must_use]
     pub fn with(mut self, name: &'static str, value: String) -> Self {
         self.headers.push((name, value));
@@ -57,14 +52,13 @@ impl Http {
     }
 }
 
-/// An answer.
+/// A channel's response, with its HTTP or SMTP status.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Answer {
-    /// That of HTTP.
     pub status: u16,
-    /// After how many seconds to come again.
+    /// The `Retry-After` delay, in seconds.
     pub retry_after: Option<u64>,
-    /// What it says, up to a limit.
+    /// The body, up to a size limit.
     pub body: Vec<u8>,
 }
 
@@ -78,56 +72,56 @@ impl Answer {
     }
 }
 
-/// What became of what was sent.
+/// The outcome of sending a message.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Judged {
-    /// All of it was taken.
+    /// Everything was accepted.
     Taken,
     /// Some findings of a batch, given by index, or some recipients of a mail were rejected.
     Partly(Vec<(usize, String)>),
     /// It was rejected. The fault may be in the message or in the channel.
     Refused(String),
-    /// It may be taken another time, after so many seconds if that was said.
+    /// A temporary failure, with the requested retry delay in seconds.
     Again(String, Option<u64>),
-    /// Nothing is wanted there any more.
+    /// The endpoint is permanently gone.
     Gone,
 }
 
-/// What comes next.
+/// The next step in delivering a message.
 pub enum Step {
-    /// This has to be sent.
+    /// Send this payload.
     Send(Piece),
-    /// That is what became of it.
+    /// Delivery has finished with this outcome.
     Over(Judged),
 }
 
-/// What is known around a message.
+/// The context of a delivery attempt.
 #[derive(Clone, Copy, Debug)]
 pub struct Around<'a> {
     /// The time of this attempt.
     pub now: Timestamp,
-    /// The node that sends.
+    /// The name of the sending node.
     pub node: &'a str,
 }
 
-/// Tells people of attacks. `answers` are those to what was sent of this message so far.
+/// A channel that notifies people of incidents.
 pub trait Tells: Sync {
-    /// What to send next, or what became of it.
+    /// Returns the next step, given the `responses` to this message's earlier steps.
     fn step(&self, story: &Story, around: Around<'_>, answers: &[Answer]) -> Step;
 }
 
-/// Feeds findings to programs.
+/// A channel that feeds finding updates to another system.
 pub trait Feeds: Sync {
-    /// How many findings it takes at once.
+    /// Returns the largest batch size.
     fn most(&self) -> usize {
         1
     }
 
-    /// As [`Tells::step`], with at most so many findings.
+    /// Like [`HumanChannel::step`], for a batch of at most [`Self::max_batch`] findings.
     fn step(&self, changes: &[Change], around: Around<'_>, answers: &[Answer]) -> Step;
 }
 
-/// The step of what is one request: it is sent, and its answer judged.
+/// Returns the step for a message that takes a single HTTP request.
 pub fn once(answers: &[Answer], request: impl FnOnce() -> Http) -> Step {
     match answers.first() {
         None => Step::Send(Piece::Http(request())),
@@ -135,8 +129,8 @@ pub fn once(answers: &[Answer], request: impl FnOnce() -> Http) -> Step {
     }
 }
 
-/// What an answer by HTTP means. What the address or a secret may be wrong for is not refused for
-/// good: it is sent once they are right.
+/// Classifies an HTTP response. Errors that a wrong URL or secret could cause are retried, so that
+/// the message is delivered once they are fixed.
 pub fn judged(answer: &Answer) -> Judged {
     let status = answer.status;
     match status {

@@ -1,4 +1,4 @@
-//! Slack, by the address of an incoming webhook.
+//! Delivers to Slack through an incoming webhook.
 
 use super::config::Secret;
 use super::sending::{Answer, Around, Http, Step, Tells, once};
@@ -8,41 +8,40 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
-/// A channel of Slack.
+/// A Slack channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Slack {
-    /// The address of its incoming webhook.
+    /// URL of the incoming webhook.
     #[schema(value_type = String, example = "https://hooks.slack.com/services/T0/B0/x")]
     url: Secret,
 }
 
 impl Slack {
-    /// One at an address.
     pub const fn new(url: Secret) -> Self {
         Self { url }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         allowed.check_url(self.url.show())
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         place(self.url.show())
     }
 }
 
-/// The text of a notification: what would be a mention or a link is none.
+/// Escapes text so that it cannot form a mention or link.
 fn escaped(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;")
 }
 
-/// Rich text has its marks beside the text: whatever the text says is shown as it is.
+/// Builds the message as rich text, which is never parsed as markup.
 fn body(story: &Story) -> Value {
     let text = |text: String, bold: bool| match bold {
         true => json!({ "type": "text", "text": text, "style": { "bold": true } }),

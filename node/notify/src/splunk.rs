@@ -1,4 +1,4 @@
-//! Splunk, by its HTTP Event Collector.
+//! Delivers to Splunk through its HTTP Event Collector.
 
 use super::change::Change;
 use super::config::Secret;
@@ -9,38 +9,37 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
-/// Findings of a request.
+/// Findings per request.
 const MOST: usize = 200;
 
-/// Codes of answers for which the token or the address is to blame, not what was sent: an index
-/// that the token may not write to, and a token that wants acknowledgements.
+/// Error codes caused by the configuration and not the events: an index that the token cannot write
+/// to, or a token that requires acknowledgements.
 const MENDED: [i64; 3] = [7, 10, 11];
 
-/// A collector.
+/// A Splunk HTTP Event Collector.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Splunk {
-    /// Its address.
+    /// URL of the collector.
     #[schema(example = "https://splunk.example.com:8088")]
     url: String,
-    /// Its token, without acknowledgements.
+    /// The collector's token, with indexer acknowledgement disabled.
     #[schema(value_type = String)]
     token: Secret,
-    /// The index; without, that of the token.
+    /// The index. Defaults to the token's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     index: Option<String>,
 }
 
 impl Splunk {
-    /// The collector at an address.
     pub const fn new(url: String, token: Secret, index: Option<String>) -> Self {
         Self { url, token, index }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         if self.token.show().is_empty() {
             return Err("token: that of an HTTP Event Collector".into());
@@ -48,7 +47,7 @@ impl Splunk {
         allowed.check_url(&self.url)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         place(&self.url)
     }

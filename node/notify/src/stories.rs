@@ -1,4 +1,4 @@
-//! Findings folded for people: one attack is one message, and another one when it gets graver.
+//! Groups findings into notices for people: one message per incident, and another if it escalates.
 
 use super::limits::MESSAGES;
 use super::told::{Entry, State};
@@ -11,45 +11,43 @@ use text::{number, span, visible};
 use threat::entity::hash_bytes;
 use threat::{Incident, Severity, Threat, ThreatId};
 
-/// After so long people are told again of an attack that goes on.
+/// The time after which people are reminded of an ongoing incident.
 const REMIND_MS: i64 = 24 * 3_600 * 1_000;
 
-/// Why people are told.
+/// The reason for a notice.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum News {
-    /// It is new, or goes on after a day.
+    /// The incident is new, or still active after a day.
     New,
-    /// It was less severe when it was last told.
+    /// The incident has escalated from this severity.
     Graver(Severity),
-    /// All of it is closed.
+    /// All of its findings are closed.
     Over,
-    /// So many other attacks began, for which there was no room.
+    /// A summary of this many further incidents over the rate limit.
     More(usize),
 }
 
-/// An attack, as people are told of it.
+/// A notification about an incident, for people.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Story {
-    /// Why they are told.
     pub news: News,
-    /// All that is known of it.
     pub incident: Incident,
-    /// The threat that all messages of this attack are known by.
+    /// The finding that identifies the incident across messages.
     pub lead: ThreatId,
-    /// When people were last told of it, in milliseconds; 0 if never.
+    /// The time of the previous notice, in milliseconds; 0 if there was none.
     pub since: i64,
-    /// What is told once this was sent, without what this message is known by.
+    /// The delivery state to record after sending, before the lead is marked.
     pub marks: Vec<(ThreatId, Entry)>,
 }
 
 impl Story {
-    /// How many attacks it tells of.
+    /// Returns the number of incidents covered.
     pub const fn attacks(&self) -> usize {
         if let News::More(more) = self.news { more } else { 1 }
     }
 
-    /// What is told once this was sent. No message is known by an attack that was only counted:
-    /// that it is over is nothing to people who never read its name.
+    /// Returns the delivery state to record after sending. Summarized incidents get no lead, so
+    /// people are not notified of the closure of incidents they never saw.
     pub fn told(&self) -> Vec<(ThreatId, Entry)> {
         let mut marks = self.marks.clone();
         for (id, entry) in &mut marks {
@@ -60,13 +58,13 @@ impl Story {
         marks
     }
 
-    /// The id of this message, the same when it is repeated.
+    /// Returns the message ID, which is the same on retries.
     pub fn id(&self) -> String {
         let text = format!("{:?} {:?} {}", self.news, self.incident.severity, self.since);
         format!("{}-{:016x}", self.lead, hash_bytes(text.as_bytes()))
     }
 
-    /// What happened, in a line without control characters.
+    /// Returns a one-line title without control characters.
     pub fn title(&self) -> String {
         let (severity, title) = (self.incident.severity.name(), visible(&self.incident.title));
         match self.news {
@@ -79,7 +77,7 @@ impl Story {
         }
     }
 
-    /// What there is to know of it, by name.
+    /// Returns the details as name and value pairs.
     pub fn facts(&self) -> Vec<(&'static str, String)> {
         let incident = &self.incident;
         if let News::More(_) = self.news {
@@ -100,25 +98,25 @@ impl Story {
     }
 }
 
-/// Whether an earlier message is still what people are told of an attack by.
+/// Returns whether an earlier notice still covers a finding: it is recent and the finding was open.
 pub fn counts(told: &Entry, now: i64) -> bool {
     told.said > now - REMIND_MS && !told.state.is_closed()
 }
 
-/// What is to be told, and what is told by an earlier message.
+/// The result of grouping findings into notices.
 #[derive(Debug, Default)]
 pub struct Folded {
-    /// The most severe first.
+    /// Most severe first.
     pub stories: Vec<Story>,
-    /// Threats that need no message.
+    /// The findings to mark as delivered without a message.
     pub silent: Vec<(ThreatId, Entry)>,
 }
 
-/// A threat with what was told of it.
+/// A finding with its delivery state.
 pub type Known = (Record, Option<Entry>);
 
-/// Folds threats with what was told of them: all that are open, and those closed ones that a
-/// message is known by.
+/// Groups findings into notices. `all` must hold the open findings and the closed ones that lead an
+/// incident.
 pub fn fold(all: &BTreeMap<ThreatId, Known>, now: i64) -> Folded {
     let threats: Vec<_> = all.values().map(|(record, _)| record.threat()).collect();
     let mut folded = Folded::default();
@@ -133,7 +131,7 @@ pub fn fold(all: &BTreeMap<ThreatId, Known>, now: i64) -> Folded {
             folded.stories.push(Story { news, incident, lead, since, marks });
             continue;
         }
-        // The day after which people are told again goes on from the last message.
+        // Keep the time of the last notice, from which the reminder is measured.
         let new = members.iter().filter(|known| is_untold(known));
         let marks = new.map(|known| mark(known, now, since));
         folded.silent.extend(marks);
@@ -142,12 +140,12 @@ pub fn fold(all: &BTreeMap<ThreatId, Known>, now: i64) -> Folded {
     folded
 }
 
-/// Whether a threat is not as it was told.
+/// Returns whether a finding differs from its delivered state.
 fn is_untold((record, told): &Known) -> bool {
     told.is_none_or(|entry| entry.state.leading(false) != State::of(record))
 }
 
-/// The threat that messages of an attack are known by: one of those told of, else the first.
+/// Returns the incident's lead finding: an existing lead, or else the lowest ID.
 fn lead(members: &[&Known]) -> ThreatId {
     let leads = |told: &Option<Entry>| told.is_some_and(|entry| entry.state.leads());
     let known = members.iter().filter(|(_, told)| leads(told)).map(|(record, _)| record.id).min();
@@ -163,13 +161,13 @@ fn news(members: &[&Known], incident: &Incident, now: i64) -> Option<News> {
             .any(|(_, told)| told.is_some_and(|t| is_open(&t)))
             .then_some(News::Over);
     }
-    // What was closed was an attack before this one.
+    // Closed findings belong to an earlier incident.
     let told = members.iter().filter_map(|(record, told)| {
         let told = told.filter(|told| counts(told, now))?;
         Some(Threat { severity: told.state.severity(), ..record.threat() })
     });
     let told: Vec<Threat> = told.collect();
-    // Several threats together may be graver than each.
+    // Several findings together can be more severe than each alone.
     let before = attacks(&told, &Names::default()).iter().map(|known| known.severity).max();
     match before {
         None => members.iter().any(|known| is_untold(known)).then_some(News::New),
@@ -182,8 +180,8 @@ fn mark((record, told): &Known, at: i64, said: i64) -> (ThreatId, Entry) {
     (record.id, Entry { at, said, state: State::of(record).leading(leads) })
 }
 
-/// The last message for which there is room tells how many more attacks there are. What is over
-/// comes after what is new, and leaves half of the messages to attacks that are still to come.
+/// Fits notices into `capacity` messages, of which the last summarizes any overflow. Closures come
+/// after new incidents, and leave half of the rate limit for future ones.
 pub fn limit(stories: Vec<Story>, room: usize) -> Vec<Story> {
     let (over, mut told): (Vec<Story>, Vec<Story>) =
         stories.into_iter().partition(|story| story.news == News::Over);
@@ -192,7 +190,7 @@ pub fn limit(stories: Vec<Story>, room: usize) -> Vec<Story> {
         let (more, marks) = (rest.len(), rest.iter().flat_map(|story| story.marks.clone()));
         let marks = marks.collect();
         if let Some(first) = rest.into_iter().next() {
-            // It is about none of them, so what is told of one later does not continue it.
+            // Use a distinct lead, so that later notices do not thread under the summary.
             let lead = ThreatId(!first.lead.0);
             told.push(Story { news: News::More(more), lead, marks, ..first });
         }
@@ -211,7 +209,7 @@ mod tests {
 
     const DAY: i64 = 24 * 3_600 * 1_000;
 
-    /// What people are told, and what is known afterwards.
+    /// Returns the reasons of the due notices and marks them as delivered.
     fn tell(known: &mut BTreeMap<ThreatId, Known>, now: i64) -> Vec<News> {
         let folded = fold(known, now);
         for (id, mark) in folded.stories.iter().flat_map(Story::told).chain(folded.silent) {
@@ -231,16 +229,16 @@ mod tests {
         add(&mut known, scan.clone());
         assert_eq!(tell(&mut known, DAY), [News::New]);
         assert_eq!(tell(&mut known, DAY + 1), []);
-        // More of the same host is the same attack, until it is graver.
+        // More findings on the same host belong to the same incident, until it escalates.
         add(&mut known, record_of("10.0.0.5", ThreatClass::Anomaly, Severity::Low));
         assert_eq!(tell(&mut known, DAY + 2), []);
         add(&mut known, record_of("10.0.0.5", ThreatClass::Exfiltration, Severity::High));
         assert_eq!(tell(&mut known, DAY + 3), [News::Graver(Severity::Medium)]);
         assert_eq!(tell(&mut known, DAY + 4), []);
-        // Another host is another attack.
+        // Another host is another incident.
         add(&mut known, record("10.0.0.6", Severity::High));
         assert_eq!(tell(&mut known, DAY + 5), [News::New]);
-        // What goes on is told again after a day, and that it is over once.
+        // An ongoing incident gets a reminder after a day, and one notice on closure.
         add(&mut known, record_of("10.0.0.6", ThreatClass::Impact, Severity::Low));
         assert_eq!(tell(&mut known, 3 * DAY), [News::New]);
         let lead = fold(&known, 0).stories.len();
@@ -267,8 +265,7 @@ mod tests {
         assert!(known.values().all(|(_, told)| told.is_some()));
         assert!(fold(&known, DAY + 1).stories.is_empty());
 
-        // That all are over is told of those whose names were told, a few at a time, and after what
-        // is new.
+        // Closures are sent only for incidents that were named, a few at a time and after new ones.
         for (record, _) in known.values_mut() {
             *record = closed(record.clone());
         }

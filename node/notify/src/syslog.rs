@@ -1,4 +1,5 @@
-//! A SIEM by syslog: RFC 5424 over TLS or TCP, each message after its length (RFC 5425, RFC 6587).
+//! Delivers to a SIEM as RFC 5424 syslog over TLS or TCP, with octet-counted framing (RFC 5425, RFC
+//! 6587).
 
 use super::change::Change;
 use super::format::Format;
@@ -12,45 +13,44 @@ use utoipa::ToSchema;
 /// The facility `local0`.
 const FACILITY: u8 = 16;
 
-/// Findings that are sent over one connection.
+/// Findings per connection.
 const MOST: usize = 500;
 
-/// A server of syslog.
+/// A syslog server.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Syslog {
-    /// Its host and port; 6514 is usual with TLS.
+    /// Host and port. The usual port for TLS is 6514.
     #[schema(example = "siem.example.com:6514")]
     server: String,
-    /// How findings are written.
+    /// The output format.
     #[serde(default)]
     format: Format,
-    /// Whether it speaks TCP without TLS.
+    /// Use TCP without TLS.
     #[serde(default)]
     tcp: bool,
 }
 
 impl Syslog {
-    /// A server.
     pub const fn new(server: String, format: Format, tcp: bool) -> Self {
         Self { server, format, tcp }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         allowed.check_server(&self.server, self.tcp)
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         self.server.clone()
     }
 }
 
-/// A message with its length before it.
+/// Formats a syslog message with its length prefix.
 fn message(text: &str, severity: Severity, around: Around<'_>) -> String {
     let severity = match severity {
         Severity::Critical => 2,

@@ -1,4 +1,4 @@
-//! All kinds of targets. Each has a file of its own beside this one.
+//! The channel types. Each is implemented in a sibling module.
 
 use super::elastic::Elastic;
 use super::file::Lines;
@@ -15,42 +15,42 @@ use host::address::Allowed;
 use serde::{Deserialize, Serialize};
 use utoipa::ToSchema;
 
-/// Where findings are told.
+/// The type and destination of a notification channel.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(tag = "kind", rename_all = "lowercase")]
 pub enum Target {
-    /// A program, by signed requests.
+    /// A webhook with signed requests.
     Webhook(Webhook),
-    /// A channel of Slack.
+    /// A Slack channel.
     Slack(Slack),
-    /// A channel of Microsoft Teams.
+    /// A Microsoft Teams channel.
     Teams(Teams),
-    /// A service of PagerDuty.
+    /// A PagerDuty service.
     PagerDuty(PagerDuty),
-    /// A project of Jira Cloud.
+    /// A Jira Cloud project.
     Jira(Jira),
-    /// People, by mail.
+    /// Email.
     Mail(Mail),
-    /// A SIEM by syslog.
+    /// A SIEM, over syslog.
     Syslog(Syslog),
     /// Splunk.
     Splunk(Splunk),
     /// Elasticsearch.
     Elastic(Elastic),
-    /// A file in the folder of the node that sends.
+    /// A file in the data directory of the sending node.
     File(Lines),
 }
 
-/// How a target is told.
+/// A channel's delivery interface.
 pub enum Way<'a> {
-    /// One message for an attack.
+    /// Receives one message per incident.
     People(&'a dyn Tells),
-    /// Each change of each finding.
+    /// Receives every change of every finding.
     Programs(&'a dyn Feeds),
 }
 
 impl Target {
-    /// How it is told.
+    /// Returns the channel's delivery interface.
     pub const fn way(&self) -> Way<'_> {
         match self {
             Self::Webhook(it) => Way::Programs(it),
@@ -66,12 +66,12 @@ impl Target {
         }
     }
 
-    /// Whether people read it.
+    /// Returns whether people read this channel.
     pub const fn is_for_people(&self) -> bool {
         matches!(self.way(), Way::People(_))
     }
 
-    /// What it is, in a word.
+    /// Returns the name of the channel type.
     pub const fn kind(&self) -> &'static str {
         match self {
             Self::Webhook(_) => "webhook",
@@ -87,7 +87,7 @@ impl Target {
         }
     }
 
-    /// Where it is, without what is secret.
+    /// Returns the destination without secrets, for display.
     pub fn place(&self) -> String {
         match self {
             Self::Webhook(it) => it.place(),
@@ -103,10 +103,10 @@ impl Target {
         }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong, without what is secret.
+    /// Returns a description that contains no secrets.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         match self {
             Self::Webhook(it) => it.check(allowed),

@@ -1,4 +1,4 @@
-//! Microsoft Teams: an Adaptive Card to the address of a workflow that posts what it gets.
+//! Delivers to Microsoft Teams by posting an Adaptive Card to a workflow.
 
 use super::config::Secret;
 use super::sending::{Answer, Around, Http, Step, Tells, once};
@@ -8,36 +8,35 @@ use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use utoipa::ToSchema;
 
-/// A channel of Teams.
+/// A Microsoft Teams channel.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Teams {
-    /// The address of the workflow.
+    /// URL of the workflow.
     #[schema(value_type = String)]
     url: Secret,
 }
 
 impl Teams {
-    /// One at an address.
     pub const fn new(url: Secret) -> Self {
         Self { url }
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         allowed.check_url(self.url.show())
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         place(self.url.show())
     }
 }
 
-/// Text blocks would read Markdown; runs of rich text do not.
+/// Builds the card from rich text runs, because text blocks would parse Markdown.
 fn body(story: &Story) -> Value {
     let run = |text: String, bold: bool| {
         let weight = if bold { "Bolder" } else { "Default" };

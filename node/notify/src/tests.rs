@@ -1,4 +1,4 @@
-//! Findings for tests of what targets are told.
+//! Test fixtures for notification channels.
 
 use super::sending::Around;
 use super::stories::{Story, fold};
@@ -16,32 +16,32 @@ use threat::entity::Entity;
 use threat::threats::Indicators;
 use threat::{Host, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp};
 
-/// Text in each field that means something in some format.
+/// Text with characters that are special in some output format.
 pub const HOSTILE: &str =
     "a|b=c\\d\"e'\r\nf <!channel> <b>&amp; [g](http://evil.example) *h* x^y\tz";
 
-/// The time of each message.
+/// Returns a fixed delivery context.
 pub fn around() -> Around<'static> {
     Around { now: Timestamp::from_micros(1_782_000_000_000_000), node: "eu-1" }
 }
 
-/// A scan by a host.
+/// Returns a scan finding on a host.
 pub fn record(host: &str, severity: Severity) -> Record {
     record_of(host, ThreatClass::Scan, severity)
 }
 
-/// A threat of a host.
+/// Returns a finding on a host.
 pub fn record_of(host: &str, class: ThreatClass, severity: Severity) -> Record {
     named(Entity::Host(Host::parse(host)), class, severity, "192.0.2.7:22/tcp", "Ports swept")
 }
 
-/// A threat whose every text is [`HOSTILE`].
+/// Returns a finding whose every string is [`HOSTILE`].
 pub fn hostile() -> Record {
     let entity = Entity::User(HOSTILE.into());
     named(entity, ThreatClass::BruteForce, Severity::High, HOSTILE, HOSTILE)
 }
 
-/// The same, closed by an analyst.
+/// Closes a finding as an analyst would.
 pub fn closed(mut record: Record) -> Record {
     let (mut handling, replica) = (Handling::default(), Replica { node: 1, incarnation: 1 });
     let stamp = Stamp { wall: Timestamp::from_micros(1), counter: 0, replica };
@@ -79,7 +79,7 @@ fn named(
     Record::of(&threat, Count { source: 1, segment: 1, offset: 100, verdicts: 42 })
 }
 
-/// An attack of which each text is hostile, as people are told of it.
+/// Returns a notice whose every string is hostile.
 pub fn hostile_story() -> Story {
     let record = hostile();
     let known = BTreeMap::from([(record.id, (record, None))]);

@@ -1,5 +1,5 @@
-//! What a target was last told of each threat: compared with the threats as they are, it gives what
-//! is left to tell. So nothing waits in a queue, however long a target is away.
+//! The state of each finding as last delivered to a channel. Comparing it with the current findings
+//! yields the pending notifications, so no queue grows while a channel is down.
 
 use cluster::replication::Record;
 use regions::threats::Status;
@@ -8,20 +8,19 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use threat::{Classification, Severity, ThreatId};
 
-/// What the file of a target begins with, and the format of its lines.
+/// The magic string of a state file. Its format version follows.
 const HEAD: &str = "watchfire told";
 const FORMAT: u32 = 1;
 
-/// What of a threat is worth telling: its severity, where the work stands, and what it turned out
-/// to be. In one byte, since there may be a million.
+/// The parts of a finding whose change triggers a notification: severity, status and
+/// classification. They are packed into one byte, since there can be a million findings.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct State(u8);
 
-/// Set for the threat that a message to people is known by.
+/// The flag of the finding that identifies an incident's notices.
 const LEAD: u8 = 1 << 7;
 
 impl State {
-    /// That of a record.
     pub fn of(record: &Record) -> Self {
         let status = match record.status() {
             Status::Open => 0,
@@ -37,85 +36,82 @@ impl State {
         Self(record.gravity().id() | status << 3 | said << 5)
     }
 
-    /// The severity that was told.
     pub fn severity(self) -> Severity {
         let id = self.0 & 7;
         Severity::ALL.into_iter().find(|s| s.id() == id).unwrap_or_default()
     }
 
-    /// Whether it was closed.
+    /// Returns whether the finding was closed.
     pub const fn is_closed(self) -> bool {
         self.0 >> 3 & 3 == 2
     }
 
-    /// Whether a message is known by this threat.
+    /// Returns whether this is the lead finding of a notice.
     pub const fn leads(self) -> bool {
         self.0 & LEAD != 0
     }
 
-    /// The same, with or without a message that is known by it.
+    /// Sets or clears the lead flag.
     #[must_use]
     pub const fn leading(self, leads: bool) -> Self {
         Self(if leads { self.0 | LEAD } else { self.0 & !LEAD })
     }
 }
 
-/// What was told of a threat, and when, in milliseconds. Of two entries the later one holds.
+/// The delivered state of one finding. Times are in milliseconds, and the later entry wins a merge.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Entry {
-    /// When this was noted.
+    /// The time of this entry.
     pub at: i64,
-    /// When a message told of it; 0 for what was there before the target.
+    /// The time of the last message; 0 for findings that predate the channel.
     pub said: i64,
-    /// What was told.
     pub state: State,
 }
 
-/// What a target was told.
+/// A channel's delivery state: a last-writer-wins map CRDT, keyed by finding.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Told {
     threats: BTreeMap<ThreatId, Entry>,
-    /// Which description of it was told that nothing is wanted any more: when that was added.
+    /// The `added` time of the configuration whose endpoint returned 410 Gone.
     gone: Option<i64>,
 }
 
-/// What is new of it.
+/// An update to a [`DeliveryState`].
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct News {
-    /// By threat.
     pub threats: Vec<(ThreatId, Entry)>,
-    /// Which description of the target was told that nothing is wanted any more.
+    /// The `added` time of the configuration whose endpoint returned 410 Gone.
     pub gone: Option<i64>,
 }
 
-/// Why a file is not read.
+/// A failure to parse a state file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It is of a later release, or none.
+    /// The file has a newer format.
     #[error("it was written by a later release (format {0}; this one reads {FORMAT})")]
     Later(u32),
-    /// It is something else.
+    /// The file is not a state file.
     #[error("it does not say what was told")]
     Other,
 }
 
 impl Told {
-    /// What was last told of a threat.
+    /// Returns the delivered state of a finding.
     pub fn get(&self, id: ThreatId) -> Option<Entry> {
         self.threats.get(&id).copied()
     }
 
-    /// Whether there is something to tell of a record.
+    /// Returns whether a finding differs from its delivered state.
     pub fn lacks(&self, record: &Record) -> bool {
         self.get(record.id).is_none_or(|known| known.state.leading(false) != State::of(record))
     }
 
-    /// Which description of the target was told that nothing is wanted any more: when it was added.
+    /// Returns the `added` time of the configuration whose endpoint returned 410 Gone.
     pub const fn gone(&self) -> Option<i64> {
         self.gone
     }
 
-    /// Takes in what is new: in whatever order, the result is the same.
+    /// Merges an update. Merging is commutative and idempotent.
     pub fn join(&mut self, news: &News) {
         for (id, entry) in &news.threats {
             let known = self.threats.entry(*id).or_insert(*entry);
@@ -124,30 +120,30 @@ impl Told {
         self.gone = self.gone.max(news.gone);
     }
 
-    /// Forgets threats that are not there any more, if they were told of before a time: a node that
-    /// has just joined does not know all of them yet. Says whether there were any.
+    /// Removes entries of deleted findings that are older than `before`, since a newly joined node
+    /// may not know recent findings yet. Returns whether any were removed.
     pub fn forget(&mut self, before: i64, is_there: impl Fn(ThreatId) -> bool) -> bool {
         let known = self.threats.len();
         self.threats.retain(|id, entry| entry.at >= before || is_there(*id));
         self.threats.len() < known
     }
 
-    /// Up to so many entries after a threat, for another node.
+    /// Returns up to `limit` entries after the finding `after`, for a peer.
     pub fn page(&self, after: Option<ThreatId>, most: usize) -> News {
         let from = after.map_or(0, |id| id.0.saturating_add(1));
         let threats = self.threats.range(ThreatId(from)..).take(most);
         News { threats: threats.map(|(id, entry)| (*id, *entry)).collect(), gone: self.gone }
     }
 
-    /// The text of a file with all of it.
+    /// Serializes the whole state as a file.
     pub fn text(&self) -> String {
         head() + &self.page(None, usize::MAX).lines()
     }
 
-    /// Reads a file. What a kill cut off at its end is as if it had not been noted.
+    /// Parses a file, ignoring a torn last line.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the header is invalid or has a newer format.
     pub fn read(text: &str) -> Result<Self, Error> {
         let (first, rest) = text.split_once('\n').ok_or(Error::Other)?;
         let format = first.strip_prefix(HEAD).and_then(|rest| rest.trim().parse().ok());
@@ -169,7 +165,7 @@ impl Told {
     }
 }
 
-/// The first line of a file.
+/// Returns the first line of a state file.
 pub fn head() -> String {
     format!("{HEAD} {FORMAT}\n")
 }
@@ -183,16 +179,15 @@ fn entry(line: &str) -> Option<(ThreatId, Entry)> {
 }
 
 impl News {
-    /// Whether there is none.
     pub fn is_empty(&self) -> bool {
         self.threats.is_empty() && self.gone.is_none()
     }
 
-    /// As lines of the file.
+    /// Serializes the update as lines of the file.
     pub fn lines(&self) -> String {
         let mut lines = String::new();
         for (id, Entry { at, said, state }) in &self.threats {
-            // Writing to a string does not fail.
+            // Writing to a string cannot fail.
             let _ = writeln!(lines, "{id} {:02x} {at} {said}", state.0);
         }
         if let Some(at) = self.gone {
@@ -239,7 +234,7 @@ mod tests {
         assert_eq!(told, other);
         let text = told.text();
         assert_eq!(Told::read(&text).unwrap(), told);
-        // A line that a kill cut off is none; a later format is refused.
+        // A torn line is ignored, and a newer format is rejected.
         let cut = format!("{text}{}", &text[text.len() - 5..text.len() - 1]);
         assert_eq!(Told::read(&cut).unwrap(), told);
         assert!(matches!(Told::read("watchfire told 2\n"), Err(Error::Later(2))));

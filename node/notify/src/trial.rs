@@ -1,4 +1,4 @@
-//! The message of a test. It says what it is, and is about nobody.
+//! The test message of a channel. It is labelled as a test and names no real entity.
 
 use super::stories::{News, Story};
 use cluster::replication::Record;
@@ -8,10 +8,9 @@ use threat::entity::Entity;
 use threat::threats::Indicators;
 use threat::{Incident, Severity, Text, Threat, ThreatClass, ThreatId, Timestamp};
 
-/// What a person reads.
 const TITLE: &str = "Test: Watchfire can tell its findings here";
 
-/// A finding that says that it is a test.
+/// Returns the test finding.
 pub fn record(now: Timestamp) -> Record {
     let (entity, class) = (Entity::Source("watchfire-test".into()), ThreatClass::Signature);
     let threat = Threat {
@@ -33,7 +32,7 @@ pub fn record(now: Timestamp) -> Record {
     Record::of(&threat, Count { source: 0, segment: 0, offset: 0, verdicts: 1 })
 }
 
-/// The same for people.
+/// Returns the test notice for human channels.
 pub fn story(now: Timestamp) -> Story {
     let Threat { id: lead, entity, class, severity, first_seen, last_seen, .. } =
         record(now).threat();

@@ -1,4 +1,5 @@
-//! A webhook, signed as Standard Webhooks 1.0 has it: each change of a finding is one request.
+//! Delivers to a webhook, signed according to Standard Webhooks 1.0. Each change of a finding is
+//! one request.
 
 use super::change::Change;
 use super::config::Secret;
@@ -14,30 +15,30 @@ use serde_json::json;
 use text::time;
 use utoipa::ToSchema;
 
-/// What secrets begin with.
+/// The prefix of a signing secret.
 const MARK: &str = "whsec_";
 
-/// Bytes of a key.
+/// The valid key lengths, in bytes.
 const KEY: std::ops::RangeInclusive<usize> = 24..=64;
 
-/// A program's own address.
+/// A webhook endpoint.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Webhook {
-    /// Its address.
+    /// URL of the endpoint.
     #[schema(value_type = String, example = "https://soar.example.com/findings")]
     url: Secret,
-    /// What requests are signed with: `whsec_` and 24 to 64 bytes as Base64.
+    /// The signing secret: `whsec_` followed by 24 to 64 bytes in Base64.
     #[schema(value_type = String)]
     secret: Secret,
 }
 
-/// A secret for a webhook, of random bytes.
+/// Formats random bytes as a signing secret.
 pub fn secret(random: &[u8; 32]) -> String {
     format!("{MARK}{}", STANDARD.encode(random))
 }
 
-/// The signature of a request.
+/// Returns the signature of a request.
 fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
     let mut signed = format!("{id}.{at}.").into_bytes();
     signed.extend(body);
@@ -46,7 +47,6 @@ fn sign(key: &[u8], id: &str, at: i64, body: &[u8]) -> String {
 }
 
 impl Webhook {
-    /// One at an address.
     pub const fn new(url: Secret, secret: Secret) -> Self {
         Self { url, secret }
     }
@@ -56,17 +56,17 @@ impl Webhook {
         KEY.contains(&bytes.len()).then_some(bytes)
     }
 
-    /// Refuses what cannot be.
+    /// Validates the settings.
     ///
     /// # Errors
-    /// What is wrong.
+    /// Returns a description of the invalid value.
     pub fn check(&self, allowed: Allowed) -> Result<(), String> {
         allowed.check_url(self.url.show())?;
         let wrong = "secret: `whsec_` and 24 to 64 random bytes as Base64";
         self.key().map(drop).ok_or_else(|| wrong.to_owned())
     }
 
-    /// Where it is.
+    /// Returns the destination, for display.
     pub fn place(&self) -> String {
         place(self.url.show())
     }
@@ -130,7 +130,7 @@ mod tests {
 
     #[test]
     fn signatures_are_those_of_the_standard() {
-        // The example of its own libraries.
+        // The test vector of the reference libraries.
         let hook = Webhook::new(
             Secret::default(),
             Secret::new("whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw".into()),

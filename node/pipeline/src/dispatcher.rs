@@ -1,12 +1,11 @@
-//! Deals batches to the shards of this process, for `detect` and for nodes alike: numbered, with
-//! what is known around their events, and with credits.
+//! Dispatches batches to the local shards, in both standalone and cluster mode. Each batch gets a
+//! sequence number and its cross-shard context.
 //!
-//! Small batches are joined, so that a message has hundreds of events. That changes no result: each
-//! keeps its number, its models and its rules.
+//! Small batches are coalesced into messages of hundreds of events. This does not affect results:
+//! each batch keeps its sequence number, models and rules.
 //!
-//! When a shard has no credit, dealing waits (back-pressure). A barrier tells the threats actor the
-//! positions of all sources before a batch, so that positions, counts and threats are committed
-//! together.
+//! Dispatch waits while a shard has no credits (backpressure). A barrier gives the findings actor
+//! the positions of all sources, so that positions, counts and findings are committed atomically.
 
 use actors::detection::current::Current;
 use actors::detection::models::ModelHost;
@@ -25,14 +24,14 @@ use threat::entropy::mix64;
 use threat::limits::{BATCH_EVENTS, JOINED_BATCHES, JOINED_EVENTS};
 use threat::{EntityId, EventBatch};
 
-/// Batches that wait for more to be joined with.
+/// Batches that are being coalesced.
 struct Hand {
     batch: EventBatch,
     around: Vec<Around>,
     weight: usize,
     bundle: Option<Arc<Bundle>>,
     rules: Arc<RuleSet>,
-    /// When the first was read.
+    /// The time at which the first batch was read.
     read_at: Duration,
 }
 
@@ -49,31 +48,30 @@ impl Hand {
     }
 }
 
-/// The dealer.
+/// Partitions batches by entity and sends them to the shards.
 pub struct Dealer {
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
-    /// What no shard sees alone.
+    /// The state that spans shards.
     pub surroundings: Surroundings,
-    /// Sources end: batches may wait for models.
+    /// Whether batches may wait for models, which is only acceptable for finite sources.
     pub patient: bool,
-    /// Batches dealt.
+    /// The number of batches dispatched.
     pub dealt: u64,
-    /// Times that a shard's credits were gone and dealing stopped.
+    /// The number of times dispatch stalled on a shard without credits.
     pub held_back: u64,
-    /// Events dealt.
+    /// The number of events dispatched.
     events: u64,
     hand: Option<Hand>,
     threats: Inbox<ThreatsMessage>,
     models: ModelHost,
     rules: Arc<dyn Current<RuleSet>>,
-    /// The rules of the last batch; none before the first.
+    /// The rules used for the previous batch.
     matched: Option<Arc<RuleSet>>,
     clock: Arc<dyn Clock>,
 }
 
 impl Dealer {
-    /// Deals to these actors, with these models and rules.
     pub fn new(
         shards: Vec<CreditedRef<FeaturesMessage>>,
         threats: Inbox<ThreatsMessage>,
@@ -98,14 +96,14 @@ impl Dealer {
         }
     }
 
-    /// Where an entity is judged: by other bits of its id than those that choose a node of a
-    /// cluster, which would leave some of its shards without entities.
+    /// Returns the local shard of an entity. The ID is rehashed, because reusing the bits that
+    /// select the node would leave some local shards empty.
     pub fn shard(&self, id: EntityId) -> usize {
         EntityId(mix64(id.0)).shard(self.shards.len())
     }
 
-    /// Deals a batch that has events. It is dealt whole, or the node ends. It may wait here for
-    /// further ones until [`Self::flush`] or a barrier.
+    /// Dispatches a non-empty batch. Either all of it is dispatched or the node exits. The batch
+    /// may be buffered until [`Self::flush`] or a barrier.
     pub async fn deal(&mut self, mut batch: EventBatch) {
         let read_at = self.clock.now();
         batch.sequence = self.dealt;
@@ -123,7 +121,7 @@ impl Dealer {
         let weight = batch.events.iter().map(weight).sum();
         match &mut self.hand {
             Some(hand) => {
-                // Once, or all is copied each time that it has doubled.
+                // Reserve once, to avoid copying on every doubling.
                 if hand.batch.joined.is_empty() {
                     let first = hand.around.len().max(1);
                     let room = (JOINED_EVENTS + BATCH_EVENTS).saturating_sub(first);
@@ -144,7 +142,7 @@ impl Dealer {
         }
     }
 
-    /// Sends what waits here to the shards: no more is at hand.
+    /// Sends the buffered batches to the shards.
     pub async fn flush(&mut self) {
         let Some(Hand { batch, around, bundle, rules, read_at, .. }) = self.hand.take() else {
             return;
@@ -167,23 +165,24 @@ impl Dealer {
         }
     }
 
-    /// The rules for the next batch; correlations learn of others before they get it.
+    /// Returns the rules for the next batch, first announcing any change to the correlation stage.
     fn rules(&mut self) -> Arc<RuleSet> {
         let rules = self.rules.now();
         if !self.matched.as_ref().is_some_and(|matched| Arc::ptr_eq(&rules, matched)) {
             let message = ThreatsMessage::Rules(self.dealt, Arc::clone(&rules));
-            // Without a threats actor the node is ending; its supervisor says why.
+            // The findings actor is only gone during shutdown; its supervisor reports the reason.
             let _ending = self.threats.send(message).is_err();
             self.matched = Some(Arc::clone(&rules));
         }
         rules
     }
 
-    /// Has everything recorded that was dealt since the last barrier: all sources stand so now.
+    /// Commits everything dispatched since the previous barrier, together with the source
+    /// `positions`.
     pub async fn barrier(&mut self, positions: Barrier) {
         self.flush().await;
         let message = ThreatsMessage::Barrier(self.dealt, positions);
-        // Without a threats actor the node is ending; its supervisor says why.
+        // The findings actor is only gone during shutdown; its supervisor reports the reason.
         let _ending = self.threats.send(message).is_err();
     }
 }

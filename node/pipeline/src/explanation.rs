@@ -1,4 +1,4 @@
-//! Why a finding was reported: its kept verdicts, each with what the models that gave it can say.
+//! Explains a finding's stored verdicts, using the models that produced them.
 
 use crate::recorder::find_bundle;
 use actors::ports;
@@ -10,36 +10,35 @@ use std::collections::BTreeMap;
 use store::Store;
 use threat::{Example, ThreatId};
 
-/// One verdict of a finding, explained.
+/// A verdict with its explanation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Explained {
-    /// The verdict, with the record and the features that set it apart.
+    /// The verdict, with its record and most distinctive features.
     pub example: Example,
-    /// What its models say.
     pub models: Models,
 }
 
-/// What the models say of a verdict that they gave.
+/// The models' explanation of a verdict.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Models {
-    /// There were none yet: the rules decided.
+    /// No models existed yet, so the rules decided.
     Learning,
-    /// They are no longer kept.
+    /// The model bundle has been deleted.
     Gone,
-    /// They know nothing of this class of events.
+    /// The bundle has no models for this event class.
     OtherClass,
-    /// How they decided, and what would have changed it.
+    /// The models scored the event.
     Decided {
-        /// Their paths, the nearest benign events, and the smallest change found.
+        /// The decision paths, nearest benign events and smallest counterfactual found.
         dossier: Box<Dossier>,
-        /// Whether the same scores came out again, where that was asked for.
+        /// The result of rescoring, if it was requested.
         verified: Option<Verified>,
     },
 }
 
 impl Explained {
-    /// Whether a verification that was asked for holds.
+    /// Returns whether verification, if requested, succeeded.
     pub fn holds(&self) -> bool {
         match &self.models {
             Models::Learning | Models::OtherClass => true,
@@ -49,21 +48,20 @@ impl Explained {
     }
 }
 
-/// How to explain.
+/// Options for [`explain`]. A counterfactual must get under `budget`.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Depth {
-    /// The budget that a change has to get under.
     pub budget: Budget,
-    /// Score everything again, and compare bit by bit.
+    /// Whether to rescore the verdicts and compare the results bit for bit.
     pub verify: bool,
 }
 
-/// Explains the verdicts that a store keeps of a finding; none when it has none.
+/// Explains the stored verdicts of a finding, if there are any.
 ///
 /// # Errors
-/// When the store fails, or what it keeps does not fit together.
+/// Fails if the store fails or its contents are inconsistent.
 pub fn explain(store: &Store, id: ThreatId, depth: &Depth) -> Result<Vec<Explained>, Error> {
-    // The verdicts of one finding have few bundles, and each takes a while to read.
+    // Cache the bundles: a finding uses few, and each is slow to load.
     let mut bundles = BTreeMap::new();
     let mut all = Vec::new();
     for example in store.view()?.examples(id)? {
@@ -91,7 +89,7 @@ fn decided(bundle: &Bundle, example: &Example, depth: &Depth) -> Result<Models, 
     Ok(Models::Decided { dossier, verified })
 }
 
-/// Why a finding could not be explained.
+/// A failure to explain a finding.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The store failed.
@@ -100,7 +98,7 @@ pub enum Error {
     /// A stored bundle failed its checks.
     #[error(transparent)]
     Bundle(#[from] ports::Error),
-    /// What was stored does not fit the models.
+    /// A stored row does not match the models.
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
 }

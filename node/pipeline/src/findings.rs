@@ -1,9 +1,9 @@
-//! Threats as OCSF 1.8 Detection Findings (class 2004), one JSON object each, and the way back:
-//! which finding a person means, and what is needed to score it again.
+//! Serializes findings as OCSF 1.8 Detection Findings (class 2004), one JSON object each, and
+//! parses references to them.
 //!
-//! Votes, bundle, rules and everything that the voters saw stand under `unmapped.watchfire`; there
-//! numbers of 64 bits are hex, since many JSON readers round them. Floats are widened to 64 bits,
-//! which loses nothing. Nothing here reads the clock: `time` is the finding's last event time.
+//! Votes, bundle, rules and model inputs are under `unmapped.watchfire`. There, 64-bit numbers are
+//! hex strings, since many JSON parsers round them. Floats are widened to 64 bits, which is
+//! lossless. The output does not depend on the clock: `time` is the finding's last event time.
 
 mod reference;
 mod stored;
@@ -19,20 +19,20 @@ use text::visible;
 use threat::entity::Entity;
 use threat::{Contribution, Example, Host, Severity, Text, Threat};
 
-/// OCSF version written.
+/// The OCSF version of the output.
 pub const OCSF_VERSION: &str = "1.8.0";
 
 /// `class_uid` of a Detection Finding.
 const CLASS_UID: u32 = 2004;
 
-/// What happened to the finding, as OCSF's `activity_id`.
+/// The OCSF `activity_id` of a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Activity {
-    /// Seen for the first time.
+    /// The finding is new.
     Create,
-    /// More was seen of it.
+    /// The finding has new verdicts.
     Update,
-    /// Handled.
+    /// The finding is resolved.
     Close,
 }
 
@@ -54,8 +54,7 @@ impl Activity {
     }
 }
 
-/// The finding of a threat as a JSON object; `examples` are its kept verdicts, `version` is the
-/// tool's.
+/// Returns a finding as an OCSF object. `version` is the product version.
 pub fn finding(threat: &Threat, examples: &[Example], version: &str, activity: Activity) -> Value {
     let f = threat;
     let title = format!("{}: {}", f.class.title(), f.entity);
@@ -94,18 +93,19 @@ pub fn finding(threat: &Threat, examples: &[Example], version: &str, activity: A
     let evidences = evidences(f, examples);
     out["observables"] = Value::Array(observables(&evidences));
     out["evidences"] = Value::Array(evidences);
-    // A finding is told several times: the id is of what is told now, and the same if told again.
+    // A finding is emitted repeatedly. Derive the event ID from the content, so that only a resend
+    // has the same ID.
     let content = threat::entity::hash_bytes(out.to_string().as_bytes());
     out["metadata"]["uid"] = Value::String(format!("{}-{content:016x}", f.id));
     out
 }
 
-/// The finding as one line without its end.
+/// Returns a finding as one line of JSON, without a newline.
 pub fn line(threat: &Threat, examples: &[Example], version: &str, activity: Activity) -> String {
     finding(threat, examples, version, activity).to_string()
 }
 
-/// The rules decided, since no voter took it for a threat.
+/// Returns whether rules alone produced the finding, with no detector vote.
 fn by_rules(f: &Threat) -> bool {
     f.voters.values().all(|&n| n == 0) && !f.rules.kept.is_empty()
 }
@@ -132,7 +132,7 @@ fn info(f: &Threat, examples: &[Example], title: &str, version: &str) -> Value {
     info
 }
 
-/// `T1046`, or `T1568.002` as the second part of `T1568`.
+/// Returns the OCSF attack object of a technique (`T1046`) or sub-technique (`T1568.002`).
 fn attack(technique: &str) -> Value {
     match technique.split_once('.') {
         None => json!({ "technique": { "uid": technique } }),
@@ -158,9 +158,9 @@ fn description(f: &Threat) -> String {
     )
 }
 
-/// OCSF confidence from how many of the possible votes said "threat": two of three is what a
-/// verdict needs (Medium), nearly all is High. Rules alone are Medium: they are exact, and blind to
-/// context.
+/// Derives the OCSF confidence from the share of positive votes: two of three, which a verdict
+/// needs, is Medium, and nearly all is High. Rules alone give Medium, because they are exact but
+/// lack context.
 fn confidence(f: &Threat) -> (u32, &'static str, u64) {
     if by_rules(f) {
         return (2, "Medium", 50);
@@ -174,14 +174,14 @@ fn confidence(f: &Threat) -> (u32, &'static str, u64) {
     }
 }
 
-/// 0 to 100: twenty points a level of severity, up to twenty more for the score (a tail of 5 fills
-/// them), so that findings of one severity keep their order.
+/// Returns a risk score from 0 to 100: 20 points per severity level, plus up to 20 for the anomaly
+/// score (capped at 5) to rank findings of equal severity.
 fn risk(f: &Threat) -> u32 {
     let base = u32::from(f.severity.id() - 1) * 20;
     base + (f.score.clamp(0.0, 5.0) * 4.0).round() as u32
 }
 
-/// An OCSF endpoint, or a user, of an entity: key and object.
+/// Returns the key and object of an entity as an OCSF endpoint or user.
 fn party(entity: &Entity) -> Option<(&'static str, Value)> {
     match entity {
         Entity::Host(h) => Some(("src_endpoint", endpoint(h, None))),
@@ -202,8 +202,8 @@ fn endpoint(host: &Host, port: Option<u16>) -> Value {
     Value::Object(out)
 }
 
-/// One evidence for each example: its record, who, and the target that its summary names; and one
-/// for each further target.
+/// Returns one evidence per example, with its record, actor and the target named in its summary,
+/// plus one per remaining target.
 fn evidences(f: &Threat, examples: &[Example]) -> Vec<Value> {
     let who = || -> Map<_, _> {
         party(&f.entity).map(|(name, it)| (name.to_owned(), it)).into_iter().collect()
@@ -240,7 +240,7 @@ fn evidences(f: &Threat, examples: &[Example]) -> Vec<Value> {
     out
 }
 
-/// Our own things that the finding touches: the entity when it is inside, and internal targets.
+/// Returns the affected internal resources: the entity if it is internal, and internal targets.
 fn resources(f: &Threat) -> Vec<Value> {
     let mut out = Vec::new();
     match &f.entity {
@@ -261,7 +261,7 @@ fn resources(f: &Threat) -> Vec<Value> {
     out
 }
 
-/// The values to search other logs for, each with the place in the evidences where it stands first.
+/// Returns the values to pivot on, each with the path of its first occurrence in the evidences.
 fn observables(evidences: &[Value]) -> Vec<Value> {
     const PLACES: [(&str, &str, u32, &str); 5] = [
         ("src_endpoint", "ip", 2, "IP Address"),
@@ -288,7 +288,8 @@ fn observation(value: String, count: u64) -> Value {
     json!({ "value": value, "count": count })
 }
 
-/// What was seen against what is usual, for the first example that has reasons.
+/// Compares observed values with their baselines, for the first example that has feature
+/// contributions.
 fn analyses(f: &Threat, examples: &[Example]) -> Vec<Value> {
     let Some(e) = examples.iter().find(|e| !e.contributions.is_empty()) else {
         return Vec::new();
@@ -313,7 +314,7 @@ fn analyses(f: &Threat, examples: &[Example]) -> Vec<Value> {
     vec![out]
 }
 
-/// What was seen, as a number that scripts can read where it is one.
+/// Returns the observed value, as a plain number if it is numeric.
 fn observed(c: &Contribution) -> String {
     c.value.map_or_else(|| c.observed.to_string(), |v| v.to_string())
 }

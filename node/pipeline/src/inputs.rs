@@ -1,7 +1,7 @@
-//! One input of a run: bytes from a file, a pipe or a followed log, decoded into batches.
+//! One input of a run: a file, pipe or followed log, decoded into batches.
 //!
-//! Reading blocks, so it is done on the runtime's blocking threads; decoding is not. A followed log
-//! is a chain of segments (files after rotation), each decoded from its own beginning.
+//! Reads run on the blocking thread pool; decoding does not. A followed log is a chain of segments,
+//! one per rotated file, and each is decoded from its own start.
 
 mod beginning;
 mod error;
@@ -27,10 +27,10 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::{EventBatch, IntakeCounts, SourceId, Timestamp};
 
-/// Problems of one input that are kept to show: rotation gaps, a damaged end.
+/// Problems retained per input, such as rotation gaps or a corrupt end.
 const PROBLEMS: usize = 20;
 
-/// Where an input stood after a dealt batch.
+/// The position of an input after its last dispatched batch.
 #[derive(Serialize, Deserialize)]
 struct Stored {
     follow: Option<Vec<u8>>,
@@ -38,7 +38,7 @@ struct Stored {
     earlier: IntakeCounts,
 }
 
-/// How long datagrams may wait for a batch to fill.
+/// The time datagrams may wait for a batch to fill.
 const DATAGRAM_INTERVAL: Duration = Duration::from_millis(5);
 
 enum Reader {
@@ -49,72 +49,71 @@ enum Reader {
 
 /// A decoded batch with the position after it.
 pub struct Ready {
-    /// The batch; not numbered yet.
+    /// The batch, which has no sequence number yet.
     pub batch: EventBatch,
-    /// Where it stands in time among the batches of other inputs.
+    /// The batch's start time, for merging with other inputs.
     pub begins: Option<Timestamp>,
     at: Checkpoint,
     segment: Option<Arc<Segment>>,
     earlier: IntakeCounts,
 }
 
-/// What an attempt to have a batch found.
+/// The result of [`Input::advance`].
 pub enum Next {
     /// A batch is ready.
     Ready,
-    /// Nothing now; ask again later.
+    /// No data is available yet.
     Idle,
-    /// Nothing will come any more.
+    /// The input is exhausted.
     Ended,
 }
 
-/// An input.
+/// A source of event batches.
 pub struct Input {
-    /// Its name: a path, or `-`.
+    /// The path, or `-` for standard input.
     pub name: String,
     options: Options,
-    /// Its place among the sources.
     pub id: SourceId,
     reader: Option<Reader>,
     decoder: Decoder,
-    /// Puts its records in order of time, unless they are judged as they come.
+    /// Sorts records by time. `None` if they are analyzed in arrival order.
     pub sorting: Option<Sorting>,
     segment: Option<Arc<Segment>>,
     /// The file of a finite run, opened early so that a rotation cannot replace it.
     file: Option<Segment>,
-    /// Counts of the segments before this one.
+    /// The counts of earlier segments.
     earlier: IntakeCounts,
     /// The next batch, decoded ahead.
     pub ready: Option<Ready>,
-    /// Until when it is left alone, since it had nothing.
+    /// The time before which an idle input is not polled again.
     pub rests_until: Duration,
     dealt: Option<(Checkpoint, Option<Arc<Segment>>, IntakeCounts)>,
     ended: bool,
-    /// The present segment is read to its end, and why some of the log may be lost after it; the
-    /// next one begins when its last batch is dealt.
+    /// Set once the current segment is fully read, with the reason for any gap after it. The next
+    /// segment starts after its last batch is dispatched.
     over: Option<Option<String>>,
-    /// What became of its datagrams, where it has any.
+    /// The counters of a datagram input.
     pub received: Received,
-    /// What went wrong with it as a whole.
+    /// Problems with the input as a whole.
     pub problems: Vec<String>,
-    /// Bytes taken from where it lies (packed bytes, if packed).
+    /// The raw bytes read, before decompression.
     pub consumed: u64,
-    /// Whether what is dealt is still what was dealt at the beginning. A start anew from a stored
-    /// position begins anew here, too.
+    /// Detects changes in data quality relative to the start of the input. Resuming from a stored
+    /// position resets the baseline.
     pub quality: Quality,
-    /// What its records without a typed body are.
+    /// The kinds of untyped records.
     pub kinds: Kinds,
 }
 
 impl Input {
-    /// Reads `place` once, to its end.
+    /// Opens `location` for a single pass.
     ///
     /// # Errors
-    /// When it cannot be opened.
+    /// Fails if it cannot be opened.
     pub fn once(id: SourceId, place: &Place, options: &Options) -> Result<Self, Error> {
         let source = ByteSource::open(place)?;
         let input = Self::new(id, place.to_string(), options, Reader::Once(source));
-        // What comes through a pipe may go on for long, and is judged as it comes.
+        // Standard input may stay open indefinitely, so it is not sorted.
         let (sorting, file) = match place {
             Place::File(path) => (Some(Sorting::new(Some(path.clone()))), Segment::open(path)),
             Place::Stdin => (None, None),
@@ -122,10 +121,10 @@ impl Input {
         Ok(Self { sorting, file, ..input })
     }
 
-    /// Reads a stream to its end, and has its records judged as they come: it may last for long.
+    /// Reads a possibly long-lived stream to its end, in arrival order.
     ///
     /// # Errors
-    /// When its first bytes cannot be read.
+    /// Fails if the first bytes cannot be read.
     pub fn reader(
         id: SourceId,
         name: String,
@@ -136,16 +135,16 @@ impl Input {
         Ok(Self::new(id, name, options, Reader::Once(source)))
     }
 
-    /// Takes what comes as datagrams, without an end. What was received is gone with the process:
-    /// there is no position to go on from.
+    /// Reads datagrams indefinitely. There is no resume position, so queued datagrams are lost with
+    /// the process.
     pub fn datagrams(id: SourceId, datagrams: Datagrams, options: &Options) -> Self {
         Self::new(id, datagrams.name(), options, Reader::Datagrams(datagrams))
     }
 
-    /// Follows the log at `path`, from where `stored` says or from its beginning.
+    /// Follows the log at `path`, from the `stored` position or from its start.
     ///
     /// # Errors
-    /// When the stored position is not readable.
+    /// Fails if the stored position is invalid.
     pub fn follow(
         id: SourceId,
         path: &Path,
@@ -198,8 +197,8 @@ impl Input {
         }
     }
 
-    /// Reads dates without a year as of this time from now on, unless a year was named: one that is
-    /// followed is read for longer than what was said at its beginning holds.
+    /// Resolves dates without a year relative to `now`, unless a year was configured. A followed
+    /// log outlives its initial reference date.
     pub fn date(&mut self, now: Timestamp) {
         if self.options.not_after.is_some() {
             date(&mut self.options, now);
@@ -207,22 +206,22 @@ impl Input {
         }
     }
 
-    /// Bytes held to put records in order.
+    /// Returns the bytes buffered for sorting.
     pub fn held(&self) -> usize {
         self.sorting.as_ref().map_or(0, Sorting::held)
     }
 
-    /// How much may be held from now on.
+    /// Sets the size of the sort buffer, in bytes.
     pub const fn hold(&mut self, room: usize) {
         if let Some(sorting) = &mut self.sorting {
             sorting.room = room;
         }
     }
 
-    /// Decodes ahead until a batch is ready. With `flush` a batch need not be full.
+    /// Decodes until a batch is ready. With `flush`, the batch need not be full.
     ///
     /// # Errors
-    /// When the input cannot be read on; what was read before is still decoded first.
+    /// Fails if a blocking read panics. Other read errors are recorded in `problems`.
     pub async fn advance(&mut self, flush: bool) -> Result<Next, Error> {
         loop {
             let whole = self.ended || self.over.is_some();
@@ -252,7 +251,7 @@ impl Input {
         }
     }
 
-    /// Goes on to the next segment, once all batches of the old one are dealt.
+    /// Starts the next segment, after all batches of the previous one are dispatched.
     fn next_segment(&mut self, gap: Option<String>) {
         if let Some(gap) = gap {
             self.problem(gap);
@@ -268,7 +267,7 @@ impl Input {
         }
     }
 
-    /// Reads on from the end where the log runs backwards; false where it does not.
+    /// Reads the next part of a log in reverse time order. Returns `false` for other logs.
     async fn turn(&mut self) -> Result<bool, Error> {
         let Some(sorting) = &mut self.sorting else { return Ok(false) };
         match sorting.turn(self.id, &self.options, &mut self.decoder).await {
@@ -301,7 +300,7 @@ impl Input {
         true
     }
 
-    /// Reads the next chunk on a blocking thread and hands it to the decoder.
+    /// Reads the next chunk on a blocking thread and passes it to the decoder.
     async fn read(&mut self) -> Result<Step, Error> {
         let Some(mut reader) = self.reader.take() else { return Ok(Step::Idle) };
         let work = tokio::task::spawn_blocking(move || {
@@ -326,7 +325,7 @@ impl Input {
             }
             Reader::Follow(follower) => {
                 self.consumed += bytes.len() as u64;
-                // What is left of a segment that is over still belongs to it.
+                // Records still buffered belong to the segment that just ended.
                 if !matches!(step, Ok(Step::NextSegment { .. })) {
                     self.segment = follower.segment();
                 }
@@ -338,7 +337,7 @@ impl Input {
         self.reader = Some(reader);
         self.decoder.push(&bytes);
         match step {
-            // A file read once ends with an empty chunk.
+            // A single-pass input ends with an empty chunk.
             Ok(Step::Data(0)) => {
                 self.decoder.finish();
                 self.ended = true;
@@ -348,7 +347,7 @@ impl Input {
             Err(error) => {
                 let why = reason(&self.name, &error);
                 if matches!(self.reader, Some(Reader::Follow(_))) {
-                    // What is away for a while, as a folder of another machine, comes back.
+                    // The failure may be temporary, as with a network mount.
                     if self.problems.last() != Some(&why) {
                         tracing::warn!("{}: {why}", self.name);
                         self.problem(why.clone());
@@ -363,12 +362,12 @@ impl Input {
         }
     }
 
-    /// Whether reading on may take any time, as from a pipe.
+    /// Returns whether a read may block indefinitely, as on a pipe.
     pub const fn may_stall(&self) -> bool {
         self.sorting.is_none() && matches!(self.reader, Some(Reader::Once(_)))
     }
 
-    /// How long to wait before looking again when there is nothing.
+    /// Returns the delay before polling an idle input again.
     pub const fn poll_interval(&self) -> Duration {
         match self.reader {
             Some(Reader::Datagrams(_)) => DATAGRAM_INTERVAL,
@@ -376,7 +375,7 @@ impl Input {
         }
     }
 
-    /// Takes the batch that is ready; the position moves past it.
+    /// Takes the ready batch and advances the position past it.
     pub fn deal(&mut self) -> Option<EventBatch> {
         let Ready { batch, at, segment, earlier, .. } = self.ready.take()?;
         self.dealt = Some((at, segment, earlier));
@@ -385,10 +384,10 @@ impl Input {
         Some(batch)
     }
 
-    /// The position after the last dealt batch, to be stored; `None` before the first one.
+    /// Returns the encoded position after the last dispatched batch, if any.
     ///
     /// # Errors
-    /// When the position cannot be written down.
+    /// Fails if the position cannot be encoded.
     pub fn position(&self) -> Result<Option<Vec<u8>>, Error> {
         let Some((at, segment, earlier)) = &self.dealt else { return Ok(None) };
         let follow = segment.as_ref().map(|s| s.checkpoint(at.offset).to_bytes()).transpose();
@@ -398,14 +397,14 @@ impl Input {
         Ok(Some(bytes))
     }
 
-    /// Counts of all that was decoded, over all segments.
+    /// Returns the counts of all decoded records, across segments.
     pub fn counts(&self) -> IntakeCounts {
         let mut counts = self.earlier;
         counts.add(&self.decoder.counts());
         counts
     }
 
-    /// The decoder, for what it set aside and found.
+    /// Returns the decoder, for its detected format and quarantined records.
     pub const fn decoder(&self) -> &Decoder {
         &self.decoder
     }
@@ -415,7 +414,7 @@ impl Input {
 mod tests {
     use super::*;
 
-    /// The first event of a log that is read at a time, by options that were made long before.
+    /// Returns the time of a log's first event when it is read at `now` with older `options`.
     async fn first(log: &'static str, options: &Options, now: Timestamp) -> Timestamp {
         let (id, name) = (SourceId(0), "log".to_owned());
         let mut input = Input::reader(id, name, Box::new(log.as_bytes()), options).unwrap();
@@ -446,7 +445,7 @@ mod tests {
         let mut options = Options::default();
         date(&mut options, started);
         assert_eq!(first(log, &options, now).await, day("2026-01-12T10:00:00Z"));
-        // The new year has begun, and what was said in the old one is still used.
+        // The options date from the previous year.
         let (started, now) = (day("2025-12-31T20:00:00Z"), day("2026-01-01T00:00:10Z"));
         date(&mut options, started);
         for (log, time) in [
@@ -455,7 +454,7 @@ mod tests {
         ] {
             assert_eq!(first(log, &options, now).await, day(time));
         }
-        // A year that was named stays.
+        // A configured year is not changed.
         let named = Options { reference_year: 2019, ..Options::default() };
         let log = "Jan 12 10:00:00 gate sshd[1]: hello\n";
         assert_eq!(first(log, &named, now).await, day("2019-01-12T10:00:00Z"));

@@ -1,4 +1,4 @@
-//! The effect of a label on models and thresholds, shown when it is given.
+//! Computes the effect of a label on scores and thresholds, for display when it is applied.
 
 use crate::recorder::find_bundle;
 use actors::ports::Error as KeeperError;
@@ -14,26 +14,26 @@ use std::collections::btree_map::Entry;
 use store::Store;
 use threat::{DetectorKind, EventClass, Label};
 
-/// One of a finding's verdicts, by the models without the labels and with all of them.
+/// One verdict of a finding, scored without labels and with all of them. Each pair is in that
+/// order.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Change {
-    /// What it is about, in a line.
+    /// A one-line summary of the event.
     pub summary: String,
-    /// The class of the event.
     pub class: EventClass,
-    /// The ensemble's score and whether it is a threat, without and with.
+    /// The ensemble's score and whether it raises an alert.
     pub judged: [Option<(f32, bool)>; 2],
-    /// The Bayes density's score, without and with.
+    /// The Bayes detector's score.
     pub bayes: [Option<f32>; 2],
-    /// The raw tail that two voters have to reach, without and with.
+    /// The raw tail score that two voters must reach.
     pub threshold: [f32; 2],
 }
 
-/// How the bundles that judged a label's examples judge them without labels and with `all` of
-/// them. Examples that no models judged, or whose models are no longer kept, are left out.
+/// Rescores a label's examples with their original bundles, without labels and with `all` labels.
+/// Skips examples whose bundle is absent.
 ///
 /// # Errors
-/// When the store fails, or a bundle cannot be taught.
+/// Fails if the store fails or the labels cannot be applied to a bundle.
 pub fn changes(
     store: &Store,
     label: &Label,
@@ -72,7 +72,7 @@ pub fn changes(
     Ok(changes)
 }
 
-/// A bundle as it was trained, and as the labels make it.
+/// Returns a bundle as trained and with the labels applied.
 fn pair(store: &Store, id: u64, labels: &[Label]) -> Result<Option<[Bundle; 2]>, Error> {
     let Some(mut bundle) = find_bundle(store, id)? else { return Ok(None) };
     if is_taught(&bundle) {
@@ -83,7 +83,7 @@ fn pair(store: &Store, id: u64, labels: &[Label]) -> Result<Option<[Bundle; 2]>,
     Ok(Some([bundle, taught]))
 }
 
-/// The bundle that was kept just before labels made `taught` of it.
+/// Finds the trained bundle from which `labelled` was derived.
 fn trained(store: &Store, taught: &Bundle) -> Result<Option<Bundle>, Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {
@@ -101,7 +101,7 @@ fn trained(store: &Store, taught: &Bundle) -> Result<Option<Bundle>, Error> {
     Ok(None)
 }
 
-/// Why the effect of a label is not known.
+/// A failure to compute the effect of a label.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The store failed.
@@ -110,10 +110,10 @@ pub enum Error {
     /// A stored bundle failed its checks.
     #[error(transparent)]
     Bundle(#[from] KeeperError),
-    /// A bundle could not be taught.
+    /// The labels could not be applied to a bundle.
     #[error(transparent)]
     Teach(#[from] detection::labels::Error),
-    /// A row does not fit its bundle.
+    /// A row does not match its bundle.
     #[error(transparent)]
     Row(#[from] detection::explain::Error),
 }

@@ -1,5 +1,5 @@
-//! Reads all inputs of a run and has their batches dealt in the order of event time, with a barrier
-//! twice a second.
+//! Reads all inputs of a run and dispatches their batches in event time order, with a barrier twice
+//! a second.
 
 use crate::dispatcher::Dealer;
 use crate::inputs::{Error, Input, Next, reason};
@@ -19,81 +19,79 @@ use std::time::Duration;
 use threat::{EventClass, IntakeCounts};
 use tokio::sync::watch;
 
-/// Quarantined records of an input that a report shows.
+/// Quarantined records per input that a report shows.
 const QUARANTINE_SHOWN: usize = 20;
 
-/// Said of an input in which no record of any format was found.
+/// The problem reported for an input with no record in any known format.
 const NO_LOG: &str = "not a log in a known format (zeek, suricata eve, syslog, auditd, windows, \
                       ocsf, JSON lines, csv); nothing in it was judged";
 
-/// As [`intake::Error::Unknown`] says it.
+/// Returns whether `reason` is the text of [`intake::Error::Unknown`].
 fn is_unknown(reason: &str) -> bool {
     reason == intake::Error::Unknown.to_string()
 }
 
-/// Time between barriers: what a kill costs in work done again.
+/// The interval between barriers, and so the work that a crash repeats.
 pub const BARRIER_EVERY: Duration = Duration::from_millis(500);
 
-/// What can be seen of it while it goes on.
+/// The progress of an [`InputReader`].
 #[derive(Clone, Debug, Default, Serialize)]
 pub struct View {
-    /// What was read of all inputs.
+    /// The counts across all inputs.
     pub counts: IntakeCounts,
-    /// Bytes taken from where the inputs lie.
+    /// The raw bytes read.
     pub consumed: u64,
-    /// Inputs that ended.
+    /// The number of exhausted inputs.
     pub ended: usize,
-    /// Times that all shards' credits were gone and reading stopped.
+    /// The number of times reading stalled on backpressure.
     pub held_back: u64,
 }
 
-/// What to do next.
+/// The reader's next step.
 enum Choice {
-    /// Deal this input's batch.
+    /// Dispatch this input's batch.
     Input(usize),
-    /// Wait.
+    /// Wait for more data.
     Idle,
-    /// Inputs ended: look again.
+    /// Some inputs ended, so choose again.
     Again,
-    /// All is dealt.
+    /// All inputs are exhausted.
     Ended,
 }
 
-/// Files open at once and merged by event time; the others wait their turn. A sensor writes a few
-/// dozen logs at a time. Those that are followed are all open, and so many of them decoded ahead.
+/// Files that are open at once and merged by event time; the others wait. A sensor writes a few
+/// dozen logs at a time. Followed logs are all open, and this many are decoded ahead.
 pub const MERGED_INPUTS: usize = 64;
 
-/// What became of an input.
+/// The outcome of reading one input.
 #[derive(Clone, Debug, Default)]
 pub struct Done {
-    /// Its name.
     pub name: String,
-    /// The format that was found in it.
+    /// The detected format.
     pub format: String,
-    /// What intake did with its records.
     pub counts: IntakeCounts,
-    /// What went wrong with it as a whole.
+    /// Problems with the input as a whole.
     pub problems: Vec<String>,
-    /// Some of the records set aside: line, reason, beginning.
+    /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// What became of its datagrams, where it has any.
+    /// The counters of a datagram input.
     pub received: Received,
-    /// What it delivers otherwise than at its beginning.
+    /// Changes in data quality since the start of the input.
     pub quality: Vec<Note>,
-    /// Further such notes that found no room.
+    /// The number of such notes dropped at the limit.
     pub quality_turned_away: u64,
-    /// Records of each class that were compared with its beginning.
+    /// The records of each class that were compared with the start of the input.
     pub quality_compared: BTreeMap<EventClass, u64>,
-    /// What its records without a typed body are.
+    /// The kinds of untyped records.
     pub kinds: Kinds,
     /// The checkpoint from which `--follow` continues a file that was read whole.
     pub end: Option<(String, Vec<u8>)>,
 }
 
-/// Opens an input when its turn comes.
+/// Opens an input lazily.
 pub type Open = Box<dyn FnOnce() -> Result<Input, (String, Error)> + Send>;
 
-/// The inputs of a run on their way to the dealer.
+/// Merges the inputs of a run and feeds them to the dispatcher.
 pub struct Reading {
     inputs: Vec<Input>,
     waiting: VecDeque<Open>,
@@ -102,16 +100,16 @@ pub struct Reading {
     dealer: Dealer,
     clock: Arc<dyn Clock>,
     observed: Observed<View>,
-    /// With which input the next look at all of them begins.
+    /// The input at which the next round-robin scan starts.
     turn: usize,
     last_barrier: Duration,
-    /// What the last barrier said.
+    /// The batch count and positions of the last barrier.
     said: Option<(u64, Barrier)>,
     view: View,
 }
 
 impl Reading {
-    /// Has read nothing yet. With a patient dealer the inputs are merged by time.
+    /// Creates a reader. Inputs are merged by time if the dispatcher is set up for finite sources.
     pub fn new(
         inputs: Vec<Open>,
         dealer: Dealer,
@@ -134,17 +132,17 @@ impl Reading {
         }
     }
 
-    /// Deals until all inputs have ended or `stop` says so. Returns the number of batches dealt.
+    /// Dispatches batches until all inputs end or `stop` is set, and returns their number.
     ///
     /// # Errors
-    /// When a position cannot be written down.
+    /// Fails if a position cannot be encoded or a read panics.
     pub fn run(&mut self, mut stop: watch::Receiver<bool>) -> BoxFuture<'_, Result<u64, Error>> {
         Box::pin(async move {
             while !*stop.borrow() {
-                // Only waiting for input may be broken off: a batch is dealt whole or not at all.
+                // Only waiting for input is cancellable: a batch is dispatched whole or not at all.
                 let choice = tokio::select! {
                     choice = self.choose() => choice?,
-                    // Whoever could stop us is gone: so are we.
+                    // The sender is gone, so stop.
                     changed = stop.changed() => if changed.is_err() { break } else { continue },
                 };
                 match choice {
@@ -179,12 +177,12 @@ impl Reading {
         })
     }
 
-    /// The input whose next batch begins earliest.
+    /// Selects the input whose next batch starts earliest.
     async fn choose(&mut self) -> Result<Choice, Error> {
         self.open();
         let mut idle = false;
         let mut ended = Vec::new();
-        // Followed inputs are dealt as they come; files are merged by event time.
+        // Followed inputs are dispatched on arrival; files are merged by event time.
         let flush = !self.dealer.patient;
         let (now, all) = (self.clock.now(), self.inputs.len());
         let mut ready = self.inputs.iter().filter(|input| input.ready.is_some()).count();
@@ -196,7 +194,7 @@ impl Reading {
         for place in (self.turn..all).chain(0..self.turn) {
             let input = &mut self.inputs[place];
             if input.ready.is_none() {
-                // One that is looked at too often takes a log that was just rotated for quiet.
+                // Polling too often would cut short the grace period of a rotated log.
                 if now < input.rests_until || ready >= MERGED_INPUTS {
                     idle = true;
                     continue;
@@ -213,7 +211,7 @@ impl Reading {
             match next {
                 Next::Ready => {
                     let time = input.ready.as_ref().and_then(|r| r.begins);
-                    // A batch without events only moves a position: it goes at once.
+                    // An empty batch only advances a position, so it goes first.
                     let time = time.unwrap_or(threat::Timestamp::from_micros(i64::MIN));
                     if first.is_none_or(|(t, _)| time < t) {
                         first = Some((time, place));
@@ -242,9 +240,9 @@ impl Reading {
         })
     }
 
-    /// Opens inputs whose turn has come. One that cannot be opened is done with.
+    /// Opens waiting inputs up to the limit. One that fails to open is recorded as finished.
     fn open(&mut self) {
-        // Those that are followed have no end: whoever waited for one would wait for ever.
+        // Followed inputs never end, so they are all opened at once.
         while self.inputs.len() < MERGED_INPUTS || !self.dealer.patient {
             let Some(open) = self.waiting.pop_front() else { break };
             match open() {
@@ -262,7 +260,7 @@ impl Reading {
         }
     }
 
-    /// What became of all inputs, in the order of their ends.
+    /// Returns the summaries of all inputs, in order of completion.
     pub fn into_done(self) -> Vec<Done> {
         let mut done = self.done;
         let late = |input: &Input| self.dealer.surroundings.late(input.id);
@@ -286,7 +284,7 @@ impl Reading {
         }
         self.last_barrier = self.clock.now();
         let barrier = (self.dealer.dealt, Arc::new(positions));
-        // A record takes a write to the disk, also one of nothing.
+        // Skip unchanged barriers, since even an empty one costs a disk write.
         if self.said.as_ref() != Some(&barrier) {
             self.dealer.barrier(Arc::clone(&barrier.1)).await;
             self.said = Some(barrier);
@@ -307,12 +305,12 @@ impl Reading {
     }
 }
 
-/// What became of an input, of whose events so many were `late`.
+/// Summarizes an input that had `late` late events.
 fn summary(input: &Input, late: u64) -> Done {
     let decoder = input.decoder();
     let (counts, mut problems) = (input.counts(), input.problems.clone());
     problems.extend(input.sorting.as_ref().and_then(|s| s.problem(late, counts.events)));
-    // A text that is no log (a licence, a note) is said once, not record by record.
+    // Report a file that is not a log, such as a licence, once instead of per record.
     if decoder.format().is_none() && counts.events == 0 && counts.quarantined > 0 {
         let reasons = decoder.quarantine().reasons();
         let most = reasons.into_iter().filter(|(why, _)| !is_unknown(why)).max_by_key(|r| r.1);

@@ -20,8 +20,8 @@ const NAME_CHARS: usize = 80;
 /// parser found irrelevant, such as a closed connection.
 const PARSED_PROGRAMS: [&str; 7] = ["auditd", "cron", "crond", "login", "sshd", "su", "sudo"];
 
-/// Prefixes of programs that write to every host's syslog and say nothing about security. They
-/// are counted without a warning, which would otherwise never clear.
+/// Prefixes of programs that write to every host's syslog and are irrelevant to security. They are
+/// counted without a warning, which would otherwise never clear.
 const ROUTINE_PROGRAMS: [&str; 9] = [
     "linux anacron",
     "linux chronyd",
@@ -34,7 +34,7 @@ const ROUTINE_PROGRAMS: [&str; 9] = [
     "linux systemd",
 ];
 
-/// Returns whether a name from [`Kinds::unknown_to`] is that of a housekeeping program.
+/// Returns whether a name from [`UntypedCounts::unsupported`] is that of a housekeeping program.
 pub fn is_routine(name: &str) -> bool {
     ROUTINE_PROGRAMS.iter().any(|prefix| name.starts_with(prefix))
 }

@@ -1,9 +1,10 @@
-//! Stores records and then writes findings, in that order: every reported finding is stored, and
-//! after a kill the output is cut back to what the store knows, so that nothing is reported twice.
+//! Commits detection records to the store and writes findings to the output. After a crash the
+//! output is truncated to the committed length, so every reported finding is stored and none is
+//! reported twice.
 //!
-//! [`Commits`] defines what is stored and reported of a record, for `detect` and for nodes. The
-//! ledger depends on where events come from: here from input files, in a node from ranges of the
-//! sources that it judges.
+//! [`CommitBuilder`] defines the stored and reported content of a record, for both `detect` and
+//! cluster nodes. Only the ledger differs: here it covers input files, and on a node the source
+//! ranges that the node analyzes.
 
 mod bundles;
 mod commits;
@@ -28,20 +29,20 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use store::{LedgerEntry, Store};
 use threat::{Threat, Timestamp};
 
-/// Prefix of the checkpoints of sources.
+/// The key prefix of source checkpoints.
 pub const SOURCE_CHECKPOINT: &str = "source/";
 
-/// Name of the checkpoint that holds the greatest event time: what ended long before it is closed.
+/// The checkpoint key of the greatest event time. Findings that ended long before it are closed.
 pub const NEWEST_CHECKPOINT: &str = "newest";
 
-/// Threats of followed logs that a restart takes up again: those of the hours that may still grow.
+/// The most findings that a restart resumes. Only those whose hour can still grow are needed.
 const RESUMED_THREATS: usize = 10_000;
 
-/// What stands behind the threats actor of a run.
+/// Commits the output of the findings actor in a standalone run.
 pub struct StoreRecorder {
     store: Option<Arc<Store>>,
-    /// Distinguishes the ledgers of runs over the same files; without it logs are followed, and
-    /// each of the files that one is rotated into has a ledger.
+    /// Distinguishes the ledgers of runs over the same files. `None` when following, where each
+    /// segment has its own ledger.
     run: Option<String>,
     sources: Vec<String>,
     state: Mutex<State>,
@@ -49,12 +50,12 @@ pub struct StoreRecorder {
 
 struct State {
     commits: Commits,
-    /// Where the ledger of each segment of a source ends.
+    /// The ledger's end offset, by source and segment.
     ends: BTreeMap<(usize, u64), u64>,
 }
 
 impl StoreRecorder {
-    /// Records into `store` (nowhere without one) and writes findings to `output`.
+    /// Creates a recorder that commits to `store`, if any, and writes findings to `output`.
     pub fn new(
         store: Option<Arc<Store>>,
         output: Option<Output>,
@@ -67,12 +68,12 @@ impl StoreRecorder {
         Self { store, run, sources, state }
     }
 
-    /// Continues with threats that an earlier process reported.
+    /// Restores the findings that an earlier process reported.
     pub fn resume(&self, known: &[Threat]) {
         self.state().commits.feed.resume(known);
     }
 
-    /// What was kept for a report, taken out.
+    /// Takes the data retained for the report.
     pub fn take_kept(&self) -> Kept {
         self.state().commits.feed.take_kept()
     }
@@ -126,7 +127,7 @@ impl StoreRecorder {
         Ok(entries)
     }
 
-    /// What a segment's ledger is kept under.
+    /// Returns the ledger key of a segment.
     fn ledger_name(&self, (source, segment): (usize, u64)) -> String {
         let name = self.name(source);
         match &self.run {
@@ -135,7 +136,7 @@ impl StoreRecorder {
         }
     }
 
-    /// Where an earlier process got to in a segment.
+    /// Returns the offset that an earlier process reached in a segment.
     fn stored_end(&self, ledger: &str) -> Result<u64, Error> {
         let Some(store) = &self.store else { return Ok(0) };
         let end = store.view().and_then(|view| view.ledger_end(ledger));
@@ -152,12 +153,12 @@ impl StoreRecorder {
     }
 }
 
-/// The sinks that there are: a file of findings, where one is wanted.
+/// Returns the writers for a run: the findings output, if there is one.
 pub fn sinks(output: Option<Output>) -> Vec<Box<dyn Sink>> {
     output.into_iter().map(|output| Box::new(output) as Box<dyn Sink>).collect()
 }
 
-/// The recorder as a port.
+/// Adapts a [`StoreRecorder`] to the recorder port.
 #[derive(Clone)]
 pub struct Shared(pub Arc<StoreRecorder>);
 
@@ -172,7 +173,7 @@ impl Recorder for Shared {
     }
 }
 
-/// Keeps nothing: in the place of a recorder that is still to come.
+/// A placeholder recorder that discards everything.
 #[derive(Clone, Copy, Debug)]
 pub struct Nowhere;
 
@@ -182,10 +183,10 @@ impl Recorder for Nowhere {
     }
 }
 
-/// The threats of an earlier process that are not over, to go on with.
+/// Loads the findings of an earlier process that are still open.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub fn known_threats(store: &Store, losses: &Losses) -> Result<Vec<Threat>, store::Error> {
     let view = store.view()?;
     let newest = view.checkpoint(NEWEST_CHECKPOINT)?.and_then(|b| b.try_into().ok());
@@ -196,7 +197,7 @@ pub fn known_threats(store: &Store, losses: &Losses) -> Result<Vec<Threat>, stor
         ..store::Query::default()
     };
     let mut known = view.threats(&query)?;
-    // Those that are over were closed, and told of, unless the newest events came in a rush.
+    // Expired findings were already closed and reported, unless the last events came in a burst.
     known.retain(|t| newest.is_none_or(|n| !over(t, n)));
     losses.record(Loss::FindingResumeLimit, u64::from(known.len() == RESUMED_THREATS));
     Ok(known)

@@ -1,47 +1,47 @@
-//! The rules of a node, which change when all nodes get others.
+//! A node's reloadable rule set.
 
 use actors::detection::current::Current;
 use detection::rules::RuleSet;
 use std::sync::{Arc, Mutex};
 use threat::lock;
 
-/// Reads the rules and indicators that a node uses from where they are.
+/// Loads a node's rules and indicators.
 pub type Load = Box<dyn Fn() -> Result<Arc<RuleSet>, String> + Send + Sync>;
 
-/// What was read last, and how to read it again.
+/// The current rule set, with the function that reloads it.
 pub struct Rules {
     load: Load,
     now: Mutex<Arc<RuleSet>>,
 }
 
 impl Rules {
-    /// Reads them.
+    /// Loads the initial rules.
     ///
     /// # Errors
-    /// Why they cannot be read.
+    /// Returns the loader's error.
     pub fn read(load: Load) -> Result<Self, String> {
         let now = Mutex::new(load()?);
         Ok(Self { load, now })
     }
 
-    /// These, whatever happens.
+    /// Returns rules that never change.
     pub fn fixed(rules: Arc<RuleSet>) -> Self {
         let now = Mutex::new(Arc::clone(&rules));
         Self { load: Box::new(move || Ok(Arc::clone(&rules))), now }
     }
 
-    /// Whether they could be read now.
+    /// Checks that the rules can be loaded, without applying them.
     ///
     /// # Errors
-    /// Why not.
+    /// Returns the loader's error.
     pub fn check(&self) -> Result<(), String> {
         (self.load)().map(drop)
     }
 
-    /// Reads them again, for the events that come from now on. If that fails, the former ones stay.
+    /// Reloads the rules for subsequent events.
     ///
     /// # Errors
-    /// Why they cannot be read.
+    /// Returns the loader's error, and keeps the previous rules.
     pub fn read_again(&self) -> Result<(), String> {
         let new = (self.load)()?;
         *lock(&self.now) = new;

@@ -1,19 +1,19 @@
-//! The node's actors: declared as data, started, and handed out by reference.
+//! Declares and starts the node's supervision tree.
 //!
 //! ```text
 //! node
-//! ├─ cluster         (nodes of a cluster) ── membership, replication, coordinator, rollout, …
+//! ├─ cluster         (cluster mode) ── membership, replication, coordinator, rollout, …
 //! ├─ detection
 //! │  ├─ threats
 //! │  └─ shard[i]
 //! │     ├─ ensemble
 //! │     ├─ features
 //! │     └─ detectors ── forest, sequence, bayes, neighbours, users, labelled
-//! ├─ response        (nodes of a cluster)
+//! ├─ response        (cluster mode)
 //! │  └─ forecaster
-//! ├─ learning        (nodes of a cluster) ── sampler, trainer
-//! ├─ dealer          (nodes of a cluster)
-//! └─ edge            (nodes of a cluster)
+//! ├─ learning        (cluster mode) ── sampler, trainer
+//! ├─ dealer          (cluster mode)
+//! └─ edge            (cluster mode)
 //!    ├─ api
 //!    ├─ notify
 //!    ├─ syslog
@@ -21,12 +21,13 @@
 //!    ├─ responses
 //!    └─ selector
 //! ```
-//! What a node does with others goes on with what it knew, which stands outside of these actors.
-//! A detector's exit is mended by its supervisor: its shard's entities and all batches on their way
-//! are elsewhere. Features, ensemble, threats and dealer hold events that have no verdict yet, so
-//! their exits escalate at once: the node ends, and its next start goes on from the last barrier.
-//! What is done with findings, or asked about them, is never a reason to stop finding: its actors
-//! are started again for ever.
+//!
+//! Cluster services keep their state outside the actors, so it survives a restart. A detector can
+//! also be restarted, because it holds neither entity state nor in-flight batches. The `features`,
+//! `ensemble`, `threats` and `dealer` actors hold events that have no verdict yet, so their
+//! failures escalate immediately: the node exits and resumes from the last barrier on its next
+//! start. Actors that only consume or serve findings must never stop detection, so they are
+//! restarted indefinitely.
 
 use actors::detection::current::Current;
 use actors::detection::detector::Detector;
@@ -61,18 +62,17 @@ use threat::limits::SHARD_CREDITS;
 use threat::{DetectorKind, SourceNames, Threat};
 use tokio::task::JoinHandle;
 
-/// Any exit of these escalates: what they held has no verdict, and only a start from the last
-/// barrier gives it one.
+/// Escalates every failure. These actors hold events without a verdict, which only a restart from
+/// the last barrier recovers.
 const FRAGILE: Policy = Policy {
     strategy: Strategy::OneForAll,
     intensity: Intensity { restarts: 0, window: Duration::from_secs(1) },
     backoff: Policy::new(Strategy::OneForAll).backoff,
 };
 
-/// A detector comes back within 100 ms of its first exit. One that dies again and again is slowed
-/// down by its back-off to a restart every few seconds, at most 31 in the window: alone it never
-/// escalates, since the two other voters go on without it. Two such leave no vote to be had, and
-/// more than 40 restarts in the window escalate and end the node.
+/// Restarts a detector within 100 ms of its first failure. Backoff slows a crash loop to at most 31
+/// restarts per window, so one failing detector never escalates: the other two still vote. Two
+/// failing detectors leave no usable vote; they exceed 40 restarts per window and stop the node.
 pub const DETECTORS: Policy = Policy {
     strategy: Strategy::OneForOne,
     intensity: Intensity { restarts: 40, window: Duration::from_secs(60) },
@@ -85,15 +85,15 @@ pub const DETECTORS: Policy = Policy {
     },
 };
 
-/// Comes back within 100 ms of its first exit. What fails on and on, for most of a minute, leaves
-/// the node of no use to others: it ends, and they do its work.
+/// Restarts a cluster service within 100 ms of its first failure. A service that keeps failing for
+/// most of a minute makes the node useless to its peers, so the node exits and they take over.
 pub const CLUSTER: Policy = Policy {
     strategy: Strategy::OneForOne,
     intensity: Intensity { restarts: 15, window: Duration::from_secs(60) },
     backoff: DETECTORS.backoff,
 };
 
-/// What is in the branch `cluster`, in this order.
+/// The children of the `cluster` branch, in start order.
 pub const SERVICES: [&str; 10] = [
     "membership",
     "replication",
@@ -107,14 +107,14 @@ pub const SERVICES: [&str; 10] = [
     "checkpoints",
 ];
 
-/// What is in the branch `learning`, in this order.
+/// The children of the `learning` branch, in start order.
 pub const LEARNING: [&str; 2] = ["sampler", "trainer"];
 
-/// What is in the branch `edge`, in this order.
+/// The children of the `edge` branch, in start order.
 pub const EDGE: [&str; 6] = ["api", "notify", "syslog", "nats", "responses", "selector"];
 
-/// Comes back for ever: with such pauses there are never as many restarts within the window. Each
-/// goes on from what was kept in the hour before.
+/// Restarts indefinitely: the backoff is too long for the restart limit to be reached. Each restart
+/// resumes from the state persisted in the previous hour.
 pub const RESPONSE: Policy = Policy {
     strategy: Strategy::OneForOne,
     intensity: Intensity { restarts: 20, window: Duration::from_secs(60) },
@@ -127,82 +127,76 @@ pub const RESPONSE: Policy = Policy {
     },
 };
 
-/// What a node of a cluster has beside the actors of its detection.
+/// The services that a cluster node runs alongside detection.
 pub struct Around {
-    /// What it does with other nodes: [`SERVICES`].
+    /// One per name in [`SERVICES`].
     pub cluster: Vec<Service>,
-    /// Makes new models: [`LEARNING`].
+    /// Model training, one per name in [`LEARNING`].
     pub learning: [Service; LEARNING.len()],
-    /// Deals events to the shards.
+    /// Dispatches events to the shards.
     pub dealer: Service,
-    /// Answers people and programs, and tells them what is found: [`EDGE`].
+    /// The API, listeners, notifications and responses, one per name in [`EDGE`].
     pub edge: [Service; EDGE.len()],
 }
 
-/// What a node's forecasts are made from, and where the forecaster is asked.
+/// The forecaster's data source and inbox.
 #[derive(Clone)]
 pub struct Forecasts {
-    /// What was seen.
+    /// The hourly counts that forecasts are fitted to.
     pub hours: Arc<dyn Hours>,
-    /// The forecaster.
     pub inbox: Inbox<ForecasterMessage>,
 }
 
-/// What a node's detection is made of.
+/// The configuration and dependencies of the detection pipeline.
 #[derive(Clone)]
 pub struct Parts {
-    /// Slices of entities, each with its own state and threads.
+    /// The number of entity partitions, each with its own state and threads.
     pub shards: usize,
-    /// The rules.
     pub rules: Arc<dyn Current<RuleSet>>,
-    /// How many false verdicts the user accepts.
+    /// The accepted false positive rate.
     pub budget: Budget,
-    /// How long a detector may make no progress.
+    /// The longest time a detector may make no progress.
     pub patience: Duration,
-    /// Names of the sources, by id.
+    /// Source names by ID.
     pub sources: SourceNames,
-    /// Threats found before, to go on with.
+    /// Findings restored from an earlier run.
     pub known: Vec<Threat>,
-    /// Gives threats up when their hour is over.
+    /// Whether findings are evicted from memory once their hour has passed.
     pub closes: bool,
-    /// The models.
     pub models: ModelHost,
-    /// Who learns from what is watched; `None` when nothing is to be learnt.
+    /// Learns from observed events; `None` disables learning.
     pub learns: Option<Learner>,
-    /// What is not to be reported.
+    /// Suppress matching verdicts.
     pub exceptions: Arc<dyn Current<Exceptions>>,
     /// Makes records durable.
     pub recorder: Arc<dyn Recorder>,
-    /// Sees verdicts as they are made.
+    /// Observes verdicts as they are produced.
     pub watch: Arc<dyn Watch>,
-    /// What is forecast from; `None` outside of a cluster.
+    /// `None` in standalone mode.
     pub forecasts: Option<Forecasts>,
     /// Counts discarded data and reached limits.
     pub losses: Losses,
-    /// Planted faults.
+    /// Fault injection.
     pub buggify: Arc<dyn Buggify>,
-    /// Where scoring is done, and what waits for disks.
+    /// Thread pools for scoring and blocking I/O.
     pub threads: Threads,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
 
 /// A running node.
 pub struct Node {
-    /// Where its actors are listed.
     pub directory: Directory,
     /// The features actor of each shard.
     pub shards: Vec<CreditedRef<FeaturesMessage>>,
-    /// The threats actor.
     pub threats: Inbox<ThreatsMessage>,
-    /// Threads left behind.
+    /// Tracks abandoned worker threads.
     pub abandoned: Arc<Abandoned>,
     root: ActorRef<Message>,
-    /// Done when the tree has ended.
+    /// Completes when the supervision tree has terminated.
     pub ended: JoinHandle<()>,
 }
 
-/// The declared tree, of a node of a cluster or of one alone.
+/// Returns the specification of the supervision tree, for cluster or standalone mode.
 pub fn declared(shards: usize, in_cluster: bool) -> Spec {
     let detectors = DetectorKind::ALL.map(|kind| Spec::worker(kind.name()));
     let shard = |i: usize| {
@@ -232,7 +226,7 @@ pub fn declared(shards: usize, in_cluster: bool) -> Spec {
     Spec::supervisor("node", FRAGILE, branches)
 }
 
-/// The policy of the supervisor above an actor of a node, as it is declared.
+/// Returns the declared policy of the supervisor of the actor at `path`.
 pub fn policy_above(path: &str) -> Option<Policy> {
     let (mut spec, mut policy) = (declared(1, true), None);
     for step in path.split('/').skip(1) {
@@ -244,19 +238,19 @@ pub fn policy_above(path: &str) -> Option<Policy> {
     policy
 }
 
-/// Whether the end of an actor is mended without the end of the node.
+/// Returns whether the actor at `path` can be restarted without stopping the node.
 pub fn bears_restart(path: &str) -> bool {
     policy_above(path).is_some_and(|policy| policy.intensity.restarts > 0)
 }
 
-/// Whether a node does its work without an actor: verdicts come without the vote of a detector, and
-/// nothing waits for a forecast.
+/// Returns whether the node works without the actor at `path`. Verdicts tolerate a missing
+/// detector, and nothing waits for a forecast.
 pub fn bears_stop(path: &str) -> bool {
     let is_voter = path.contains("/detectors/");
     bears_restart(path) && (is_voter || path.starts_with("node/response/"))
 }
 
-/// The references of one shard, which outlive its actors' incarnations.
+/// The inboxes of one shard. They outlive actor restarts.
 #[derive(Clone)]
 struct Shard {
     features: Inbox<FeaturesMessage>,
@@ -271,20 +265,18 @@ impl Shard {
     }
 }
 
-/// The references to a node's actors, which are there before these and outlive their incarnations.
+/// Handles to a node's actors. They are created before the actors start and outlive restarts.
 #[derive(Clone)]
 pub struct References {
-    /// Where the actors are listed.
     pub directory: Directory,
     /// The features actor of each shard.
     pub dealt_to: Vec<CreditedRef<FeaturesMessage>>,
-    /// The threats actor.
     pub threats: Inbox<ThreatsMessage>,
     shards: Vec<Shard>,
 }
 
 impl References {
-    /// Those of a node with so many shards.
+    /// Creates the handles for a node with `shards` shards.
     pub fn new(shards: usize) -> Self {
         let shards: Vec<Shard> = (0..shards).map(|_| Shard::new()).collect();
         let dealt_to = shards.iter().map(|s| s.features.credited(SHARD_CREDITS)).collect();
@@ -292,19 +284,19 @@ impl References {
     }
 }
 
-/// Starts the actors of a node that is alone.
+/// Starts the actors of a standalone node.
 ///
 /// # Errors
-/// When an actor does not start.
+/// Fails if an actor cannot be spawned.
 pub fn start(parts: Parts) -> BoxFuture<'static, Result<Node, ractor::SpawnErr>> {
     let references = References::new(parts.shards);
     start_all(parts, references, None)
 }
 
-/// Starts all actors, those of a node of a cluster with what is around them.
+/// Starts the supervision tree, including the cluster services if there are any.
 ///
 /// # Errors
-/// When an actor does not start.
+/// Fails if an actor cannot be spawned.
 pub fn start_all(
     parts: Parts,
     references: References,
@@ -339,7 +331,7 @@ pub fn start_all(
                 (branch("cluster", CLUSTER, cluster), [learning, dealer.child(), edge])
             })
             .unzip();
-        // The last is stopped first: what is judged until then has somebody who takes it.
+        // Children stop in reverse order, so the cluster services outlive the last verdict.
         let others = others.into_iter().flatten();
         let branches = cluster.into_iter().chain([detection]).chain(response).chain(others);
         let (root, ended) = root("node", FRAGILE, branches.collect(), context).await?;
@@ -348,8 +340,8 @@ pub fn start_all(
 }
 
 impl Node {
-    /// Why the tree has ended: the last failure of an actor, but for supervisors that failed, which
-    /// they do for what others did.
+    /// Returns the last actor failure, as the reason the tree terminated. Skips supervisors that
+    /// only escalated a child's failure.
     pub fn why_ended(&self) -> String {
         let failures = self.directory.list().into_iter().filter_map(|listed| {
             let last = listed.failures.into_iter().next_back()?;
@@ -360,18 +352,18 @@ impl Node {
         last.map_or_else(|| "the supervision tree ended".into(), |(_, what)| what)
     }
 
-    /// Stops all actors, children first, and waits for their end.
+    /// Stops all actors, children first, and waits for them to exit.
     pub fn stop(mut self) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             self.root.stop(None);
-            // A tree that panicked while it stopped has stopped.
+            // A panic during shutdown still leaves the tree stopped.
             let _panicked = (&mut self.ended).await.is_err();
         })
     }
 }
 
 impl Drop for Node {
-    /// Nobody deals to its actors any more: they stop, and let go of the store.
+    /// Stops the actors so that they release the store.
     fn drop(&mut self) {
         self.root.stop(None);
     }

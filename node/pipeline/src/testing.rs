@@ -1,4 +1,4 @@
-//! Models that learnt from made-up traffic.
+//! Models trained on synthetic traffic.
 
 #![expect(clippy::unwrap_used, reason = "a failure here is a failed test")]
 
@@ -9,7 +9,7 @@ use std::fmt::Write as _;
 use std::sync::Arc;
 use threat::EventBatch;
 
-/// Ordinary flows of an office, as Zeek writes them; `seed` makes other ones.
+/// Generates benign office flows in Zeek format.
 pub fn flows(seed: u64, count: u64) -> Vec<EventBatch> {
     let fields = "ts\tuid\tid.orig_h\tid.orig_p\tid.resp_h\tid.resp_p\tproto\tservice\tduration\t\
                   orig_bytes\tresp_bytes\tconn_state";
@@ -71,7 +71,7 @@ mod tests {
         let good = trained(1);
         assert_eq!(learnt(1, 1_000, Some(&good)).hash, good.hash);
         assert_eq!(learnt(1, 3_100, Some(&good)).classes[&EventClass::Flow].rows, 3_100);
-        // What another seed made is not mixed in.
+        // Models from another seed are not reused.
         assert_eq!(learnt(2, 1_000, Some(&good)).classes[&EventClass::Flow].rows, 1_000);
     }
 }

@@ -1,4 +1,4 @@
-//! Learning from known-good data before anything is judged: `watchfire train` and `--baseline`.
+//! Trains models on known-good logs, for `watchfire train` and `--baseline`.
 
 use crate::inputs::{Error as InputError, Input, Next};
 use cluster::BoxFuture;
@@ -10,15 +10,13 @@ use learning::{Sample, Settings};
 use std::sync::Arc;
 use threat::SourceId;
 
-/// Why there is no bundle.
+/// A failure to train a bundle.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A file cannot be read.
     #[error("{name}: {source}")]
     Input {
-        /// Which.
         name: String,
-        /// Why.
         source: InputError,
     },
     /// Training failed.
@@ -29,10 +27,10 @@ pub enum Error {
     Panicked,
 }
 
-/// Reads all of `places` and learns from every event in them.
+/// Trains a bundle on all events in `locations`, and returns it with the event count.
 ///
 /// # Errors
-/// When a file cannot be read, or there is too little in them.
+/// Fails if a file cannot be read or there are too few events.
 pub fn bundle<'a>(
     places: &'a [Place],
     options: &'a Options,

@@ -1,9 +1,9 @@
-//! Accounts at risk in words: the risk factors, and what to do.
+//! Descriptions of at-risk accounts: risk factors and recommended actions.
 
 use detection::tally::AccountRisk;
 use text::{list, plural};
 
-/// The account's risk factors.
+/// Describes the account's risk factors.
 pub fn factors(a: &AccountRisk) -> String {
     let of = |n: u32, one: &str, many: &str| (n > 0).then(|| plural(u64::from(n), one, many));
     let told: Vec<String> = [
@@ -20,7 +20,8 @@ pub fn factors(a: &AccountRisk) -> String {
     .flatten()
     .collect();
     match told.as_slice() {
-        // With fewer than twenty logons nothing counts as never done; it is rare here all the same.
+        // With fewer than twenty logons, nothing counts as a first for the account, but the logons
+        // are still rare in this environment.
         [] => {
             plural(u64::from(a.logons), "logon", "logons")
                 + " to new hosts or from new sources, by an account with little past"
@@ -29,7 +30,7 @@ pub fn factors(a: &AccountRisk) -> String {
     }
 }
 
-/// What to do about an account at risk: the most severe factor decides.
+/// Returns the recommended action for the account's most severe risk factor.
 pub const fn advice(a: &AccountRisk) -> &'static str {
     if a.journeys > 0 {
         return "End its sessions, then ask its owner which of the two places was theirs.";

@@ -1,9 +1,9 @@
-//! New devices in words, which claim no more than is known.
+//! Descriptions of new devices, worded so as not to overstate the evidence.
 
 use detection::tally::NewDevice;
 use text::{plural, visible};
 
-/// What stands before a new device's most unusual events.
+/// Returns the sentence that introduces a new device's most unusual events.
 pub fn sentence(new: &NewDevice) -> String {
     let (device, events) = (visible(&new.device), plural(new.events, "event", "events"));
     let follows = match new.unusual.is_empty() {
@@ -13,7 +13,7 @@ pub fn sentence(new: &NewDevice) -> String {
     format!("{device} ({events}): this device is new: still learning.{follows}")
 }
 
-/// How many devices there are beyond those `shown`, if any.
+/// Describes the number of devices beyond the first `shown`, if there are any.
 pub fn further(all: &[NewDevice], shown: usize) -> Option<String> {
     let more = all.len().saturating_sub(shown) as u64;
     (more > 0)

@@ -1,8 +1,9 @@
-//! An evaluation as one self-contained HTML page: measures, ROC, precision-recall and calibration.
+//! Renders an evaluation as a self-contained HTML page with metrics and ROC, precision-recall and
+//! calibration curves.
 //!
-//! No script, nothing loaded, light and dark. Text from tables is hostile as in the report of a
-//! run: it passes through `visible` and maud's escaping, under a policy that allows the page's own
-//! style alone.
+//! The page has no scripts or external resources, and supports light and dark themes. Text from the
+//! input tables is untrusted, as in the run report: it passes through `visible` and maud's
+//! escaping, and the Content Security Policy allows only the page's own stylesheet.
 
 use super::html::{head, style_alone};
 use learning::evaluation::metrics::Confusion;
@@ -12,30 +13,30 @@ use text::{number, percent, visible};
 
 const OWN_STYLE: &str = include_str!("evaluation.css");
 
-/// Frame of a plot, and the room that its axes' labels need.
+/// Plot size, followed by the margins for the axis labels.
 const SIDE: f64 = 360.0;
 const LEFT: f64 = 44.0;
-/// Room for half of the last number under the axis.
+/// Leaves room for half of the last x-axis label.
 const RIGHT: f64 = 18.0;
 const BOTTOM: f64 = 34.0;
 const TOP: f64 = 8.0;
 
-/// The least share on a logarithmic axis: rarer rows few tables hold.
+/// Lower bound of the logarithmic axes. Few tables are large enough to resolve smaller rates.
 const LEAST: f64 = 1e-4;
 
-/// Labels in the table of what was found; rarer ones are counted.
+/// Maximum rows in the per-label detection table. Rarer labels are only counted.
 const LABELS: usize = 60;
 
-/// The data that was evaluated.
+/// The names of the evaluated datasets.
 #[derive(Clone, Debug)]
 pub struct Subject {
-    /// The table learnt from.
+    /// The training table.
     pub train: String,
-    /// The table judged.
+    /// The test table.
     pub test: String,
 }
 
-/// The page. The same evaluation gives the same bytes.
+/// Renders the page. The output is deterministic.
 pub fn evaluation(e: &Evaluation, subject: &Subject) -> String {
     let hash = blake3::hash(format!("{e:?}{subject:?}").as_bytes()).to_hex();
     let nonce = &hash[..32];
@@ -143,7 +144,7 @@ fn plots(e: &Evaluation) -> Markup {
 
 type Ticks = [(f64, &'static str); 5];
 
-/// Lines through points in the unit square.
+/// Draws one line per scorer through points in the unit square.
 fn plot(
     title: &str,
     across: &str,
@@ -237,7 +238,7 @@ mod tests {
         assert!(page.contains("&lt;script&gt;") && !page.contains("http://"));
         assert_eq!(page.matches("<polyline").count(), 3);
         assert!(page.contains("prefers-color-scheme:dark"));
-        // 49 of 79 attacks: those over 150 of those over 120.
+        // 49 of 79 attacks are detected: rows above 150, out of the rows above 120.
         assert!(page.contains("62.0%"), "{page}");
     }
 }

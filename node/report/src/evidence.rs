@@ -1,4 +1,4 @@
-//! The rules that matched in a finding or an incident, for people and for programs.
+//! The rules that matched in a finding or an incident, as text and as JSON.
 
 use serde_json::{Value, json};
 use std::collections::BTreeSet;

@@ -1,4 +1,4 @@
-//! An explanation as text for a terminal.
+//! Renders the explanation of a finding for the terminal.
 
 use super::evidence::rule_name;
 use super::words::{absence, abstention};
@@ -12,16 +12,16 @@ use text::{number, time, value, visible};
 use threat::evidence::matched_rules;
 use threat::{Ballot, Contribution, Example, Threat, VerdictSource, Vote};
 
-/// Characters of a line beside its indent.
+/// Line width in characters, excluding the indent.
 const WIDTH: usize = 94;
 
-/// Steps of a voter's path that are shown.
+/// Maximum number of steps shown from a detector's decision path.
 const STEPS: usize = 12;
 
-/// What a finding is about, then each of its verdicts.
+/// Renders a finding's heading, followed by each of its example verdicts.
 ///
 /// # Errors
-/// None: a text takes all of it.
+/// Never fails in practice, because writing to a `String` cannot fail.
 pub fn text(threat: &Threat, explained: &[Explained]) -> Result<String, fmt::Error> {
     let mut out = String::new();
     heading(&mut out, threat, explained)?;
@@ -61,11 +61,11 @@ fn heading(out: &mut String, threat: &Threat, explained: &[Explained]) -> fmt::R
     )?;
     let matched = matched_rules(explained.iter().map(|one| &one.example));
     let named = matched.iter().map(|rule| (&rule.hit.title, rule_name(rule)));
-    // Earlier releases kept no example of some rules.
+    // Findings stored by older releases lack examples for some rules.
     let titles = threat.rules.kept.keys();
     let others = titles.filter(|title| matched.iter().all(|rule| rule.hit.title != **title));
     for (title, name) in named.chain(others.map(|title| (title, visible(title)))) {
-        // The threats of a cluster have no counts of single rules.
+        // Findings from a cluster have no per-rule counts.
         let count = threat.rules.kept.get(title).filter(|count| **count > 1);
         let times = count.map_or(String::new(), |count| format!(", {} events", number(*count)));
         writeln!(out, "  rule: {name}{times}")?;
@@ -115,12 +115,12 @@ fn contribution(out: &mut String, c: &Contribution) -> fmt::Result {
     writeln!(out, "    {:>4.0}% {} = {seen}: {usual}", c.share * 100.0, column(&c.feature))
 }
 
-/// A feature in words; one of a table that somebody brought has its name alone.
+/// Returns the description of a feature, or the bare name of a column from a user-supplied table.
 fn column(name: &str) -> &str {
     words::column(name).unwrap_or(name)
 }
 
-/// A sentence under its heading, in lines that a terminal shows whole.
+/// Writes `text` under its heading, wrapped to the terminal width.
 fn step_lines(out: &mut String, text: &str) -> fmt::Result {
     let mut lines = wrap(text, WIDTH).into_iter();
     writeln!(out, "    {}", lines.next().unwrap_or_default())?;
@@ -155,7 +155,7 @@ fn decided(out: &mut String, dossier: &Dossier) -> fmt::Result {
     }
 }
 
-/// A change that would make an event benign, in words.
+/// Describes a counterfactual change that would make an event benign.
 pub fn change(change: &Change, columns: &[String]) -> String {
     let name = columns.get(change.column).map_or("?", |name| column(name));
     match (&change.from, &change.to) {

@@ -1,5 +1,5 @@
-//! Forecasts of tables of series: each is fitted and forecast; reports critical windows and
-//! backtests.
+//! Forecasting for tables of time series. Fits a model to each series and reports forecasts,
+//! critical windows and backtests.
 
 pub mod needs;
 mod notes;
@@ -19,68 +19,64 @@ use forecast::{Forecast, Grid, Model, Outlook, Series, Settings, Treatment};
 use std::fmt::Write as _;
 use table::Window;
 
-/// Horizons back from the end at which a page shows what would have been forecast.
+/// Number of earlier origins, one horizon apart, whose forecasts the HTML page shows.
 const PAST: usize = 3;
 
-/// How a table is forecast.
+/// Parameters for forecasting a table.
 #[derive(Clone, Debug)]
 pub struct Request {
-    /// How time is cut.
+    /// The time grid of the series.
     pub grid: Grid,
-    /// What odd rows mean.
+    /// The treatment of irregular rows.
     pub treatment: Treatment,
-    /// How far, and the levels of intervals.
+    /// The horizon and the prediction interval levels.
     pub settings: Settings,
-    /// What is critical.
+    /// The rule that defines critical windows.
     pub rule: Rule,
-    /// Whether past forecasts are made, too, for a page.
+    /// Whether to also forecast from earlier origins, for the HTML page.
     pub past: bool,
 }
 
-/// Why there is no forecast.
+/// An error that prevents a forecast.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The rows.
+    /// The table's rows are invalid.
     #[error(transparent)]
     Table(#[from] table::Error),
-    /// The series.
+    /// The model could not be fitted to a series.
     #[error("series {name}: {error}")]
     Model {
-        /// Its name, with its origin.
+        /// The series name, including its origin.
         name: String,
-        /// What is wrong.
         error: forecast::model::Error,
     },
 }
 
-/// A window with its forecast.
+/// A series window and its forecast.
 #[derive(Clone, Debug)]
 pub struct Made {
-    /// The window.
     pub window: Window,
-    /// Its series.
     pub series: Series,
-    /// What was odd in its rows.
+    /// Counts of the irregular rows.
     pub treated: Treated,
-    /// What comes.
     pub forecast: Forecast,
-    /// When it may get too much.
+    /// Periods in which the forecast may reach a critical level.
     pub critical: Vec<windows::Window>,
-    /// What was forecast from earlier origins, the earliest first.
+    /// Forecasts from earlier origins, oldest first.
     pub past: Vec<Forecast>,
-    /// How strong trend and seasons are.
+    /// Strength of the trend and seasonality.
     pub strength: Option<Strength>,
-    /// Changes of level in the series, in order.
+    /// Level shifts in the series, in chronological order.
     pub shifts: Vec<Shift>,
-    /// How earlier forecasts did as values came, by days ahead; where somebody kept account.
+    /// Observed accuracy of earlier forecasts, by days ahead. Empty if accuracy is not tracked.
     pub judged: Vec<Judged>,
 }
 
 impl Made {
-    /// The forecast of a subject.
+    /// Builds the forecast for the first `hours` of a subject's outlook.
     ///
     /// # Errors
-    /// What it gives as the reason when there is no forecast.
+    /// Returns the outlook's reason if it has no forecast.
     pub fn of(outlook: Outlook, hours: usize, rule: &Rule) -> Result<Self, String> {
         let Outlook { subject, series, forecast, said, judged, strength, shifts } = outlook;
         let forecast = forecast?.first(hours);
@@ -104,7 +100,7 @@ impl Made {
 /// Forecasts one window.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Returns an [`Error`] if the rows do not form a series or the model cannot be fitted.
 pub fn make(window: Window, request: &Request) -> Result<Made, Error> {
     let (series, treated) = window.series(request.grid, request.treatment)?;
     let of = |series: &Series| {
@@ -118,7 +114,7 @@ pub fn make(window: Window, request: &Request) -> Result<Made, Error> {
     if request.past {
         let places = (1..=PAST).rev();
         let places = places.filter_map(|k| series.len().checked_sub(k * request.settings.horizon));
-        // Where too little was known there is no forecast to show.
+        // Skip origins with too little history to forecast from.
         past.extend(places.filter_map(|place| Some(of(&series.until(place)).ok()?.0)));
     }
     let (strength, shifts) = (Some(strength), shift::all(&series));
@@ -126,23 +122,24 @@ pub fn make(window: Window, request: &Request) -> Result<Made, Error> {
     Ok(Made { window, series, treated, forecast, critical, past, strength, shifts, judged })
 }
 
-/// The header of what [`rows`] writes.
+/// Returns the CSV header for the output of [`rows`].
 pub fn header(levels: &[f64]) -> String {
     let mut header = String::from("series,origin,t,mean");
     for level in levels {
         let percent = percent(*level);
-        // Writing to a string does not fail.
+        // Writing to a `String` cannot fail.
         let _ = write!(header, ",lo{percent},hi{percent}");
     }
     header + "\n"
 }
 
-/// A level as a number of percent, as short as it can be.
+/// Converts an interval level to a percentage, rounded so that it prints without floating-point
+/// noise.
 pub fn percent(level: f64) -> f64 {
     (level * 1e6).round() / 1e4
 }
 
-/// A line for each step of a forecast.
+/// Returns one CSV row per forecast step.
 pub fn rows(made: &Made, grid: Grid) -> String {
     let (series, origin) = (quoted(&made.window.series), quoted(&made.window.origin));
     let mut text = String::new();
@@ -157,7 +154,7 @@ pub fn rows(made: &Made, grid: Grid) -> String {
     text
 }
 
-/// A field of a table, quoted where it has to be.
+/// Quotes a CSV field if necessary.
 fn quoted(field: &str) -> String {
     if field.contains(['"', ',', '\n', '\r']) {
         format!("\"{}\"", field.replace('"', "\"\""))
@@ -166,23 +163,23 @@ fn quoted(field: &str) -> String {
     }
 }
 
-/// What a backtest of several series came to: the mean over series of each measure.
+/// Backtest results for several series, with each metric averaged over the series.
 #[derive(Clone, Debug, Default)]
 pub struct Backtested {
-    /// Series that were measured.
+    /// Number of series evaluated.
     pub series: usize,
-    /// Forecasts that were made.
+    /// Number of forecasts made.
     pub windows: usize,
-    /// Too short ones, by name.
+    /// Names of the series that were too short.
     pub short: Vec<String>,
     reports: Vec<Report>,
 }
 
 impl Backtested {
-    /// Adds the backtest of a window.
+    /// Backtests `window` and adds the result.
     ///
     /// # Errors
-    /// Any [`Error`] but that the series is too short, which is noted.
+    /// Returns any [`Error`], except that a series that is too short is only recorded in `short`.
     pub fn add(
         &mut self,
         window: &Window,
@@ -207,14 +204,15 @@ impl Backtested {
         }
     }
 
-    /// How right critical windows were, beside the same steps of the long season before.
+    /// Returns the accuracy of the critical windows, next to a baseline that repeats the previous
+    /// long season.
     pub fn critical(&self) -> Scores {
         let mut all = Scores::default();
         self.reports.iter().for_each(|report| all.add(&report.critical));
         all
     }
 
-    /// The lines of all, each measure the mean over the series that have it.
+    /// Returns the result lines, with each metric averaged over the series that have it.
     pub fn lines(&self) -> Vec<Line> {
         let Some(first) = self.reports.first() else { return Vec::new() };
         let mut lines = first.lines.clone();
@@ -279,7 +277,7 @@ mod tests {
         let rows = rows(&made, Grid::HOURLY);
         assert_eq!(rows.lines().count(), 24);
         assert!(rows.starts_with("\"a \"\"b\"\", c\",,672,"), "{rows}");
-        // Nights are quiet.
+        // The series is low at night.
         assert!(made.forecast.mean[3] < 6.0 && made.forecast.mean[12] > 15.0);
     }
 

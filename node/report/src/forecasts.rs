@@ -1,5 +1,5 @@
-//! Forecasts as one self-contained HTML page: history, what comes with its bands, what was forecast
-//! before, and critical windows. No script, nothing loaded.
+//! Renders forecasts as a self-contained HTML page with history, forecast bands, past forecasts and
+//! critical windows. The page has no scripts or external resources.
 
 use super::html::{head, style_alone};
 use crate::forecasting::needs::Day;
@@ -12,13 +12,13 @@ use text::{number, time, visible};
 
 const OWN_STYLE: &str = include_str!("forecasts.css");
 
-/// Series that a page shows, at most: each takes some 20 KB, and nobody looks at more.
+/// Maximum number of series on a page. Each takes about 20 KB, and more would not be read.
 pub const SHOWN: usize = 60;
 
-/// Long seasons of history that a plot shows.
+/// Length of the plotted history, in long seasons.
 const SEASONS: usize = 2;
 
-/// The frame of a plot, and the room for its labels.
+/// Plot size, followed by the margins for the labels.
 const WIDTH: f64 = 920.0;
 const HEIGHT: f64 = 240.0;
 const LEFT: f64 = 56.0;
@@ -26,8 +26,8 @@ const RIGHT: f64 = 8.0;
 const TOP: f64 = 8.0;
 const BOTTOM: f64 = 22.0;
 
-/// The page; at most [`SHOWN`] series of those that are given, and of how many there are, with what
-/// the days will need where that is known.
+/// Renders the page for `results`, which holds at most [`MAX_SERIES`] of the `total` series.
+/// Includes the daily capacity table unless `capacity` is empty.
 pub fn page(made: &[Made], all: usize, subject: &str, needs: &[Day]) -> String {
     let body = html! {
         header { div.hero {
@@ -64,7 +64,7 @@ pub fn page(made: &[Made], all: usize, subject: &str, needs: &[Day]) -> String {
     .into_string()
 }
 
-/// What comes next, in the report of a run; nothing where nothing is forecast.
+/// Renders the forecast section of a run report, or nothing if there is no forecast.
 pub(super) fn section(next: &[Outlook]) -> Markup {
     let hours = Settings::default().horizon;
     let of = |outlook: &Outlook| Made::of(outlook.clone(), hours, &Rule::default()).ok();
@@ -86,12 +86,12 @@ pub(super) fn section(next: &[Outlook]) -> Markup {
     }
 }
 
-/// The style of it.
+/// Returns the stylesheet that the forecast section needs.
 pub(super) fn style(next: &[Outlook]) -> &'static str {
     if next.is_empty() { "" } else { OWN_STYLE }
 }
 
-/// The first day in a few words.
+/// Summarizes the first forecast day.
 fn day(made: &Made) -> String {
     let day = made.series.grid().seasons().short;
     let level = made.forecast.bands.first().map_or(0.8, |band| band.level);
@@ -146,7 +146,7 @@ fn series(made: &Made) -> Markup {
     }
 }
 
-/// A value with three digits that count.
+/// Formats a value with about three significant digits.
 pub fn short(value: f64) -> String {
     let size = value.abs();
     if size >= 1e15 || (size > 0.0 && size < 1e-3) {
@@ -160,9 +160,9 @@ pub fn short(value: f64) -> String {
     }
 }
 
-/// Where things are in a plot.
+/// Maps steps and values to plot coordinates.
 struct Frame {
-    /// The place of the first step shown, of the series.
+    /// Series index of the first step shown.
     first: usize,
     steps: usize,
     low: f64,
@@ -181,7 +181,7 @@ impl Frame {
         let all = || values.clone().chain(past.clone()).chain(made.forecast.mean.iter().copied());
         let most = all().fold(f64::MIN, f64::max);
         let least = all().fold(f64::MAX, f64::min);
-        // A band that explodes must not flatten all else.
+        // Clip very wide bands, so that they do not flatten the rest of the plot.
         let room = (most - least).max(most.abs() * 0.1).max(1e-9);
         let high = bands.clone().fold(most, f64::max).min(most + room);
         let low = bands.fold(least, f64::min).max(least - room);
@@ -203,7 +203,7 @@ impl Frame {
         let mut text = String::new();
         for (at, value) in (from..).zip(values) {
             if at >= self.first {
-                // Writing to a string does not fail.
+                // Writing to a `String` cannot fail.
                 let _ = write!(text, "{:.1},{:.1} ", self.x(at), self.y(value));
             }
         }
@@ -214,7 +214,7 @@ impl Frame {
 fn plot(made: &Made) -> Markup {
     let (frame, now) = (Frame::of(made), made.series.len());
     let day = made.series.grid().seasons().short.max(1);
-    // As many labels as have room.
+    // Use as many labels as fit.
     let every = day * frame.steps.div_ceil(day).div_ceil(10).max(1);
     let ticks: Vec<usize> = (frame.first..frame.first + frame.steps)
         .filter(|at| step(made, *at).rem_euclid(every as i64) == 0)
@@ -258,12 +258,12 @@ fn plot(made: &Made) -> Markup {
     }
 }
 
-/// The number of a step of the series on its grid.
+/// Converts a series index to a step number on the series' grid.
 fn step(made: &Made, at: usize) -> i64 {
     made.series.grid().step_of(made.series.time(0)) + at as i64
 }
 
-/// The day of a step, or its number.
+/// Returns the axis label of a step: its date, or its step number.
 fn label(made: &Made, at: usize) -> String {
     let grid = made.series.grid();
     let begin = made.series.time(0).plus_secs(at as f64 * f64::from(grid.step_secs()));

@@ -16,17 +16,19 @@ use super::model::{RunReport, RunState};
 use maud::{DOCTYPE, Markup, PreEscaped, html};
 use text::{duration, number, percent, span, time, visible};
 
-/// Findings with all of their reasons on the page, the most severe of each incident among them.
-/// Each is about 10 kB, and nobody reads more than this on a page.
+/// Maximum number of findings shown with a full explanation, including the most severe finding of
+/// each incident. Each takes about 10 kB, and more would not be read.
 pub const FULL_FINDINGS: usize = 120;
 
-/// Findings in the table after them, about 300 bytes each; others are only in the output file.
+/// Maximum number of further findings in the compact table, at about 300 bytes each. The rest
+/// appear only in the output file.
 pub const COMPACT_FINDINGS: usize = 10_000;
 
 const STYLE: &str = concat!(include_str!("look.css"), include_str!("html/style.css"));
 const SCRIPT: &str = include_str!("html/script.js");
 
-/// The head of a page under a policy, with the style of all pages and what is its own.
+/// Renders the `<head>` element with the given Content Security Policy, the shared stylesheet and
+/// the page's own styles.
 pub(super) fn head(title: &str, policy: &str, nonce: &str, own: &str) -> Markup {
     html! {
         head {
@@ -41,12 +43,12 @@ pub(super) fn head(title: &str, policy: &str, nonce: &str, own: &str) -> Markup 
     }
 }
 
-/// The policy of a page that has nothing but its style.
+/// Returns a Content Security Policy that allows only the page's stylesheet.
 pub(super) fn style_alone(nonce: &str) -> String {
     format!("default-src 'none'; style-src 'nonce-{nonce}'; base-uri 'none'; form-action 'none'")
 }
 
-/// The page. The same report gives the same bytes.
+/// Renders the page. The output is deterministic.
 pub fn page(report: &RunReport) -> String {
     let nonce = nonce(report);
     let policy = format!(
@@ -82,11 +84,12 @@ pub fn page(report: &RunReport) -> String {
     .into_string()
 }
 
-/// A nonce that no record of the report can know, since it depends on all of them. Equal reports
-/// have equal nonces; the page is a file, so nothing can be replayed into it.
+/// Returns a nonce that no record in the report can predict, because it depends on all of them.
+/// Equal reports have equal nonces, which is safe because nothing can be replayed into a static
+/// file.
 fn nonce(report: &RunReport) -> String {
     let mut hasher = blake3::Hasher::new();
-    // A report that does not serialise still renders: the nonce then depends on its sentence.
+    // If the report cannot be serialized, derive the nonce from its headline and render anyway.
     match serde_json::to_vec(report) {
         Ok(bytes) => hasher.update(&bytes),
         Err(_) => hasher.update(report.sentence().as_bytes()),
@@ -94,12 +97,12 @@ fn nonce(report: &RunReport) -> String {
     hasher.finalize().to_hex()[..32].to_owned()
 }
 
-/// Text from outside: control characters visible, the rest for maud to escape.
+/// Makes control characters in untrusted text visible. HTML escaping is left to maud.
 fn t(text: &str) -> String {
     visible(text)
 }
 
-/// The flame of the mark, in a square of 24.
+/// SVG path of the logo's flame, in a 24 x 24 box.
 const FLAME: &str = "M12 2c1 4 6 6.5 6 12a6 6 0 0 1-12 0c0-2.5 1.2-4.2 2.5-5.5.2 2 .9 3 2 3.5\
                      C10 8.5 10.5 5 12 2z";
 
@@ -137,7 +140,8 @@ fn header(r: &RunReport) -> Markup {
     }
 }
 
-/// The second sentence: which time, from where, when it was looked at.
+/// Returns the subheading: the time range of the events, the number of sources and the time of the
+/// run.
 fn lede(r: &RunReport) -> String {
     let mut out = String::new();
     if let (Some(a), Some(b)) = (r.first_event, r.last_event) {

@@ -1,4 +1,4 @@
-//! The report of one run as a value: what was read, how it was judged, what came out.
+//! The data model of a run report: inputs, verdict statistics and findings.
 
 pub use actors::detection::threats::Latency;
 use actors::losses::Loss;
@@ -15,35 +15,35 @@ use threat::{
     Timestamp,
 };
 
-/// A source that was read.
+/// Statistics and problems of one source.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct SourceReport {
-    /// Its name: a path, or `-`.
+    /// The path, or `-` for standard input.
     pub name: String,
-    /// The format that was found in it.
+    /// The detected log format.
     pub format: String,
-    /// What intake did with its records.
+    /// Record counts by parsing outcome.
     pub counts: IntakeCounts,
-    /// What went wrong with the source as a whole (not readable to its end, clock backwards).
+    /// Problems with the source as a whole, such as a read error or a clock that runs backwards.
     pub problems: Vec<String>,
-    /// Some of the records that were set aside.
+    /// Examples of quarantined records.
     pub quarantined: Vec<QuarantineExample>,
-    /// What became of its datagrams, where it has any.
+    /// Datagram counts, for a source that receives datagrams.
     pub received: Received,
-    /// What it delivers otherwise than at its beginning.
+    /// Changes in data quality since the source's baseline period.
     pub quality: Vec<Note>,
-    /// Further such notes that found no room.
+    /// Number of further quality changes that exceeded the limit.
     pub quality_turned_away: u64,
-    /// Records of each class that were compared with its beginning (a sample); 0 while the
-    /// beginning is not over.
+    /// Size of the sample compared with the baseline, by event class. It is 0 until the baseline
+    /// period ends.
     pub quality_compared: BTreeMap<EventClass, u64>,
-    /// Records of kinds that no rule and no model knows, by kind, the most frequent first.
+    /// Counts of record kinds that no rule or model covers, most frequent first.
     #[serde(default)]
     pub unrecognised: Vec<(String, u64)>,
 }
 
 impl SourceReport {
-    /// Records to which no rule and no model applied.
+    /// Returns the number of records that no rule or model applied to.
     pub fn passed_over(&self) -> u64 {
         self.unrecognised.iter().map(|(_, count)| count).sum()
     }
@@ -55,280 +55,261 @@ impl SourceReport {
         2 * self.passed_over() > self.counts.events || self.unrecognised.iter().any(is_notable)
     }
 
-    /// Whether something of it was judged, or it is empty but for headers.
+    /// Returns whether at least one record was analyzed, or the source contains only headers.
     pub fn is_understood(&self) -> bool {
         let IntakeCounts { events, quarantined, .. } = self.counts;
         events > self.passed_over() || events + quarantined == 0
     }
 
-    /// No record of any known format was found in it: a text, but no log.
+    /// Returns whether the source has records, but none in a known log format.
     pub fn is_no_log(&self) -> bool {
         self.counts.events == 0 && self.counts.quarantined > 0 && self.format == "unknown"
     }
 }
 
-/// A record that was set aside as malformed.
+/// A malformed record that was quarantined.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct QuarantineExample {
     /// 1-based line number.
     pub line: u64,
-    /// Why.
     pub reason: String,
-    /// How it begins.
+    /// The beginning of the record.
     pub excerpt: String,
 }
 
-/// Whether the models can be trusted yet.
+/// The readiness of the models.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case", tag = "state")]
 pub enum RunState {
-    /// A bundle voted.
+    /// A model bundle was in use.
     #[default]
     Ready,
-    /// Too little was seen to train on: the rules decided alone.
+    /// There was too little data to train on, so only rules applied.
     Learning {
         /// Rows seen so far.
         rows: u64,
-        /// Rows needed.
+        /// Rows needed to train the first bundle.
         needed: u64,
     },
 }
 
-/// The bundle that voted.
+/// The model bundle used in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BundleReport {
-    /// Its version.
     pub version: String,
-    /// Its hash in hex.
+    /// The bundle's hash, in hexadecimal.
     pub id: String,
-    /// Benign rows that it was trained on.
+    /// Number of benign training rows.
     pub rows: u64,
-    /// What it holds for each class of events.
+    /// Model details by event class.
     pub classes: BTreeMap<EventClass, ClassReport>,
 }
 
-/// A class of events in a bundle.
+/// A bundle's models for one event class.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ClassReport {
-    /// Its three voters.
+    /// The three detectors that vote on this class.
     pub voters: Vec<DetectorKind>,
-    /// Benign rows of this class.
+    /// Number of benign training rows of this class.
     pub rows: u64,
-    /// The tail (−log10 p) from which a voter says "threat".
+    /// The tail score (−log10 p) from which a detector flags an event.
     pub threshold: f32,
 }
 
-/// A voter that should have answered and did not.
+/// A detector that was expected to vote but did not.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct MissingVoter {
-    /// Who.
     pub detector: DetectorKind,
-    /// Why.
     pub reason: Absence,
-    /// In how many verdicts.
+    /// Number of verdicts affected.
     pub verdicts: u64,
 }
 
-/// How the verdicts came out.
+/// Verdict counts of a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct VerdictCounts {
-    /// All; as many as events.
+    /// Total verdicts, one per event.
     pub total: u64,
-    /// Decided by the voters.
+    /// Verdicts decided by the detectors.
     pub by_voters: u64,
-    /// Decided by the rules alone.
+    /// Verdicts decided by rules alone.
     pub by_rules: u64,
-    /// Those that say "threat".
+    /// Verdicts that flagged their event.
     pub threats: u64,
-    /// Threat verdicts by severity.
+    /// Flagged events by severity.
     pub by_severity: BTreeMap<Severity, u64>,
-    /// Voters that were missing.
     pub missing: Vec<MissingVoter>,
 }
 
-/// What exceptions hid in a run.
+/// The verdicts that exceptions suppressed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct HiddenReport {
-    /// Verdicts that would be threats.
+    /// Number of verdicts that would otherwise have flagged their event.
     pub verdicts: u64,
-    /// By exception; two may have hidden a verdict together.
+    /// Counts per exception. Two exceptions may suppress one verdict together.
     pub by: Vec<HiddenBy>,
 }
 
-/// What one exception hid in a run.
+/// The verdicts that one exception suppressed in a run.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct HiddenBy {
-    /// Its id.
+    /// The exception's ID.
     pub exception: String,
-    /// What it is for, in words.
+    /// A description of the exception's scope.
     pub scope: String,
-    /// Why it is there.
     pub reason: Text,
-    /// Who added it.
+    /// The user that added the exception.
     pub added_by: Text,
-    /// When it ends.
+    /// Expiry time.
     pub until: Timestamp,
-    /// Verdicts that it hid.
+    /// Number of verdicts suppressed entirely.
     pub verdicts: u64,
-    /// Verdicts that were reported for other reasons, without what it hides.
+    /// Number of verdicts that were still reported for reasons the exception does not cover.
     pub partly: u64,
 }
 
-/// A stretch of event time.
+/// An interval of event time in the timeline.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Bucket {
-    /// Where it begins.
     pub start: Timestamp,
-    /// How long it is.
     pub seconds: f64,
-    /// Events in it.
     pub events: u64,
-    /// Threat verdicts in it.
+    /// Flagged events by severity.
     pub threats: BTreeMap<Severity, u64>,
 }
 
-/// Whose scores a histogram shows.
+/// The origin of the scores in a histogram.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Scorer {
-    /// One voter.
+    /// A single detector.
     Detector(DetectorKind),
     /// The combined score.
     Ensemble,
 }
 
-/// How the tails of one class and scorer spread.
+/// The distribution of tail scores for one event class and scorer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Histogram {
-    /// The class of events.
     pub class: EventClass,
-    /// Whose scores.
     pub scorer: Scorer,
-    /// Where "threat" begins.
+    /// The score from which an event is flagged.
     pub threshold: f32,
-    /// Width of a bin in tail units; bin `i` covers `[i, i + 1) * width`, the last one all above.
+    /// Bin width in tail units. Bin `i` covers `[i, i + 1) * width`; the last bin has no upper
+    /// bound.
     pub width: f32,
-    /// Benign verdicts by bin.
+    /// Benign events per bin.
     pub benign: Vec<u64>,
-    /// Threat verdicts by bin.
+    /// Flagged events per bin.
     pub threats: Vec<u64>,
 }
 
-/// An entity with what it did.
+/// Event counts for one entity.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct EntityReport {
-    /// Its name.
     pub entity: Text,
     /// `host`, `user` or `source`.
     pub kind: Text,
-    /// Its events.
     pub events: u64,
-    /// Those that are threats.
+    /// Number of flagged events.
     pub threats: u64,
-    /// Its greatest score.
     pub max_score: f32,
 }
 
-/// Rows of one ground-truth label.
+/// Detection counts for one ground-truth label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LabelReport {
-    /// Rows that carry it.
+    /// Number of rows with the label.
     pub rows: u64,
-    /// Those that got a threat verdict.
+    /// Number of those rows that were flagged.
     pub found: u64,
 }
 
-/// What was turned away because a limit was reached.
+/// Counts of work that was dropped or delayed because a limit was reached.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Overload {
     /// Events shed at admission, by reason.
     pub shed: BTreeMap<String, u64>,
-    /// Times a source was held back for want of credits.
+    /// Number of times that a source was paused because the shards had no credits (backpressure).
     pub held_back: u64,
-    /// Entities whose state was evicted.
+    /// Number of entities whose state was evicted.
     pub evicted: u64,
-    /// Threats that found no room in the report.
+    /// Number of findings that exceeded the report's limit.
     pub threats_turned_away: u64,
 }
 
-/// Files that this run wrote.
+/// Paths of the files that a run wrote.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Outputs {
     /// The HTML report.
     pub report: Option<String>,
-    /// The findings, one JSON object a line.
+    /// The findings, as JSON Lines.
     pub findings: Option<String>,
 }
 
-/// Everything that one run found. `verdicts.total` equals the events of all sources.
+/// The complete results of one run. `verdicts.total` equals the number of events in all sources.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct RunReport {
-    /// Version of the tool.
+    /// The Watchfire version.
     pub version: String,
-    /// Wall time of the start.
+    /// Wall-clock start time.
     pub started: Timestamp,
-    /// Wall time of the end.
+    /// Wall-clock end time.
     pub finished: Timestamp,
-    /// Seconds in between, by a steady clock.
+    /// Duration of the run, measured with a monotonic clock.
     pub elapsed_secs: f64,
-    /// Command line as given.
+    /// The command-line arguments.
     pub command: Vec<String>,
-    /// What was read.
     pub sources: Vec<SourceReport>,
-    /// Ready, or still learning.
     pub state: RunState,
-    /// The bundle that voted; none while learning.
+    /// The model bundle, or `None` while learning.
     pub bundle: Option<BundleReport>,
-    /// The budget in words (`0.1% of events`).
+    /// A description of the false positive budget, such as `0.1% of events`.
     pub budget: String,
-    /// Events scored per second of wall time.
+    /// Events scored per wall-clock second.
     pub events_per_second: f64,
-    /// Milliseconds from read to verdict.
+    /// Latency from read to verdict.
     pub latency_ms: Latency,
     /// Event time of the earliest event.
     pub first_event: Option<Timestamp>,
     /// Event time of the latest event.
     pub last_event: Option<Timestamp>,
-    /// How the verdicts came out.
     pub verdicts: VerdictCounts,
-    /// What exceptions hid.
+    /// Verdicts suppressed by exceptions.
     #[serde(default)]
     pub hidden: HiddenReport,
-    /// The threats found.
     pub threats: Vec<Threat>,
-    /// The threats grouped into incidents, the most severe first.
+    /// Findings grouped into incidents, most severe first.
     pub incidents: Vec<Incident>,
-    /// Replayable verdicts of each threat.
+    /// Replayable example verdicts for each finding.
     pub examples: BTreeMap<ThreatId, Vec<Example>>,
-    /// Events and threats over event time.
+    /// Total and flagged events over event time.
     pub timeline: Vec<Bucket>,
-    /// What the days after the last event may bring, where two days and more were read.
+    /// Forecasts for the days after the last event. Requires at least two days of input.
     #[serde(default)]
     pub next: Vec<Outlook>,
-    /// How scores spread.
+    /// Score distributions.
     pub histograms: Vec<Histogram>,
-    /// The entities with most threats, most first.
+    /// The entities with the most flagged events, in descending order.
     pub top_entities: Vec<EntityReport>,
-    /// The accounts at risk by their logons, the greatest risk first.
+    /// Accounts whose logons put them at risk, highest risk first.
     pub accounts: Vec<AccountRisk>,
-    /// The devices that the bundle learnt nothing from, with their most unusual events.
+    /// Devices that are absent from the bundle's training data, with their most unusual events.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub new_devices: Vec<NewDevice>,
-    /// Ground truth by label, where the capture has any.
+    /// Detection counts by ground-truth label, if the input is labelled.
     pub labelled: Option<BTreeMap<Text, LabelReport>>,
-    /// The voters whose scores of benign events have changed since training.
+    /// Detectors whose scores for benign events have drifted since training.
     pub drift: Vec<Drift>,
-    /// What was turned away.
     pub overload: Overload,
     /// Discarded data and reached limits, by the name of their [`Loss`].
     #[serde(default)]
     pub losses: BTreeMap<String, u64>,
-    /// Where to look further.
     pub outputs: Outputs,
 }
 
 impl RunReport {
-    /// The counts of all sources together.
+    /// Returns the record counts summed over all sources.
     pub fn intake(&self) -> IntakeCounts {
         let mut all = IntakeCounts::default();
         self.sources.iter().for_each(|s| all.add(&s.counts));
@@ -340,7 +321,7 @@ impl RunReport {
         Loss::ALL.iter().filter_map(|kind| Some((*kind, *self.losses.get(kind.name())?)))
     }
 
-    /// Threats, the most severe first: severity, score, count, id.
+    /// Returns the findings by descending severity, score and count, with ties broken by ID.
     pub fn ranked(&self) -> Vec<&Threat> {
         let mut all: Vec<&Threat> = self.threats.iter().collect();
         all.sort_by(|a, b| {
@@ -352,7 +333,7 @@ impl RunReport {
         all
     }
 
-    /// The verdict in one sentence.
+    /// Returns a one-sentence summary of the run.
     pub fn sentence(&self) -> String {
         use text::{list, number, plural};
         let events = plural(self.verdicts.total, "event", "events");

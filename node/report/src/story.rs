@@ -1,30 +1,29 @@
-//! The story of an incident: what was seen of a host or account, in its order, whichever log told
-//! of it.
+//! The timeline of an incident: the activity of a host or account in chronological order, across
+//! all logs.
 
 use super::RunReport;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use threat::{Example, Incident, Severity, Timestamp};
 
-/// A step of a story.
+/// One step in an incident's timeline.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Step<'r> {
-    /// When.
     pub time: Timestamp,
-    /// How bad it is by itself.
+    /// Severity of this step alone.
     pub severity: Severity,
-    /// Who did what, with the programs that led to it.
+    /// A summary of the event, including the parent processes.
     pub what: &'r str,
-    /// The gravest rule that says why it matters; none where the models found it.
+    /// Title of the most severe matching rule, or `None` if only the models flagged the event.
     pub rule: Option<&'r str>,
 }
 
-/// The steps of an incident of a run.
+/// Returns the timeline of an incident in a run report.
 pub fn story<'r>(report: &'r RunReport, incident: &Incident) -> Vec<Step<'r>> {
     steps(examples(report, incident))
 }
 
-/// Returns the examples of all findings of an incident of a run.
+/// Returns the examples of all findings in an incident.
 pub fn examples<'r>(
     report: &'r RunReport,
     incident: &Incident,
@@ -32,8 +31,8 @@ pub fn examples<'r>(
     incident.threats.iter().filter_map(|id| report.examples.get(id)).flatten()
 }
 
-/// The steps that these verdicts of an incident tell, each rule once, at its most severe; none
-/// where it is of one kind, which its title tells.
+/// Builds a timeline from an incident's examples, keeping the most severe step for each rule.
+/// Returns no steps if all are of one kind, which the incident's title already conveys.
 pub fn steps<'r>(examples: impl Iterator<Item = &'r Example>) -> Vec<Step<'r>> {
     let mut steps: Vec<Step<'r>> = examples
         .map(|example| {

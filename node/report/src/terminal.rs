@@ -1,8 +1,9 @@
-//! The summary of a run: text for a terminal, JSON for scripts.
+//! The summary of a run, as text for a terminal or JSON for scripts.
 //!
-//! One sentence, then the incidents with who, what, when, how much and what to do next, then only
-//! what is out of the ordinary: learning, records set aside, voters missing, load turned away.
-//! The caller says whether there is colour and how wide the terminal is; nothing is asked here.
+//! A headline comes first, then the incidents with their recommended actions, then any unusual
+//! conditions: models that are still learning, quarantined records, missing detectors and shed
+//! load. The caller supplies the color setting and the width; this module never queries the
+//! terminal.
 
 mod incidents;
 pub(crate) mod lines;
@@ -22,28 +23,28 @@ use text::{number, percent, plural, span, time, visible};
 use threat::verdict::Absence;
 use threat::{EventClass, Timestamp};
 
-/// Accounts at high risk that are named; the others are counted.
+/// Maximum high-risk accounts listed. The rest are counted.
 const ACCOUNTS_SHOWN: usize = 3;
 
-/// New devices that are named, and events of each; the others are counted.
+/// Maximum new devices listed, and maximum events per device. The rest are counted.
 const NEW_SHOWN: usize = 3;
 
-/// Exceptions that are named with what they hid; the others are counted.
+/// Maximum exceptions listed with their suppressed verdicts. The rest are counted.
 const HIDDEN_SHOWN: usize = 5;
 
-/// Changes of a source shown in full: one corrupt log shows in many fields.
+/// Maximum quality changes listed per source. One corrupt log can affect many fields.
 pub const CHANGES_SHOWN: usize = 8;
 
-/// How the terminal wants it.
+/// Terminal output settings.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Style {
-    /// Colour and weight: stdout is a terminal and `NO_COLOR` is unset.
+    /// Whether to use color and bold text: stdout is a terminal and `NO_COLOR` is unset.
     pub colour: bool,
-    /// Columns; less than 40 is taken as 40.
+    /// Width in columns. Values below 40 are treated as 40.
     pub width: usize,
 }
 
-/// The summary as text, with a line end after each line.
+/// Renders the summary as newline-terminated lines.
 pub fn text(report: &RunReport, style: &Style) -> String {
     let mut page = Page::new(style);
     page.heading(&report.sentence());
@@ -63,7 +64,7 @@ pub fn text(report: &RunReport, style: &Style) -> String {
     page.finish()
 }
 
-/// Span, speed and sources in a line.
+/// Returns a line with the time range, source count and throughput.
 fn facts(r: &RunReport) -> String {
     let mut parts = Vec::new();
     if let (Some(a), Some(b)) = (r.first_event, r.last_event) {
@@ -105,7 +106,7 @@ fn state(page: &mut Page, r: &RunReport) {
     }
 }
 
-/// Logs without much that rules or models apply to, which are named one by one.
+/// Maximum number of sources with unanalyzed records that are reported individually.
 const PASSED_OVER_SHOWN: usize = 3;
 
 /// Reports the records that were not analyzed, by source and program.
@@ -161,8 +162,8 @@ fn sources(page: &mut Page, r: &RunReport) {
     }
 }
 
-/// Voters that did not answer, a line for each reason; without those that are still learning if the
-/// state says so already.
+/// Reports missing detectors, one line per reason. Omits detectors that are still learning if the
+/// state line already covers them.
 fn voters(page: &mut Page, r: &RunReport) {
     let learning = matches!(r.state, RunState::Learning { .. });
     let mut told: Vec<(Absence, Vec<&MissingVoter>)> = Vec::new();
@@ -185,7 +186,7 @@ fn voters(page: &mut Page, r: &RunReport) {
     }
 }
 
-/// What exceptions hid: the sum, then each of them.
+/// Reports the verdicts suppressed by each exception, and the total if some exceptions are omitted.
 fn hidden(page: &mut Page, r: &RunReport) {
     for by in r.hidden.by.iter().take(HIDDEN_SHOWN) {
         let verdicts = match (by.verdicts, by.partly) {
@@ -208,7 +209,7 @@ fn hidden(page: &mut Page, r: &RunReport) {
     }
 }
 
-/// Accounts at high risk; those at medium risk are in the report.
+/// Reports high-risk accounts. Medium-risk accounts appear only in the HTML report.
 fn accounts(page: &mut Page, r: &RunReport) {
     let high: Vec<_> = r.accounts.iter().filter(|a| a.level >= RiskLevel::High).collect();
     for a in high.iter().take(ACCOUNTS_SHOWN) {
@@ -262,7 +263,8 @@ fn new_device_json(new: &NewDevice) -> Value {
     json!({ "device": new.device, "events": new.events, "unusual": unusual.collect::<Value>() })
 }
 
-/// The classes whose scores of benign events have changed; which voters and how is in the report.
+/// Reports the event classes whose benign scores have drifted. The HTML report has per-detector
+/// details.
 fn drifts(page: &mut Page, r: &RunReport) {
     let Some(first) = r.drift.iter().map(|d| d.first).min() else { return };
     let classes: BTreeSet<EventClass> = r.drift.iter().map(|d| d.class).collect();
@@ -320,8 +322,8 @@ fn at(t: Timestamp) -> Value {
     json!({ "time": time(t), "micros": t.micros() })
 }
 
-/// The summary for scripts: the same content, stable keys, no colour, times in RFC 3339 with their
-/// microseconds beside them.
+/// Returns the summary as JSON with stable keys. Times are given both in RFC 3339 and in
+/// microseconds.
 pub fn json(report: &RunReport) -> Value {
     let r = report;
     let incidents: Vec<Value> = r.incidents.iter().map(|i| told_json(r, i)).collect();

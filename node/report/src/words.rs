@@ -7,7 +7,7 @@ use detection::drift::{Change, Drift};
 use text::{list, number, plural, time, visible};
 use threat::verdict::{Absence, Abstention};
 
-/// Why a voter did not answer.
+/// Describes the reason for a missing vote.
 pub const fn absence(a: Absence) -> &'static str {
     match a {
         Absence::Learning => "still learning",
@@ -19,7 +19,7 @@ pub const fn absence(a: Absence) -> &'static str {
     }
 }
 
-/// How a voter's scores have changed since training.
+/// Describes the change in a detector's scores since training.
 const fn change(d: &Drift) -> &'static str {
     match d.change {
         Change::Higher => "higher",
@@ -30,7 +30,7 @@ const fn change(d: &Drift) -> &'static str {
     }
 }
 
-/// A voter's drift in a sentence.
+/// Describes a detector's drift in one sentence.
 pub fn drift(d: &Drift) -> String {
     format!(
         "{} scores of {} events are {} than in training, first reported at {} ({} in {})",
@@ -43,7 +43,7 @@ pub fn drift(d: &Drift) -> String {
     )
 }
 
-/// Why a voter abstained.
+/// Describes the reason for an abstention.
 pub const fn abstention(a: Abstention) -> &'static str {
     match a {
         Abstention::NothingToSay => "no score for this event",
@@ -51,10 +51,10 @@ pub const fn abstention(a: Abstention) -> &'static str {
     }
 }
 
-/// Kinds of records that are named.
+/// Maximum number of record kinds listed by name.
 const KINDS_NAMED: usize = 8;
 
-/// How many records no rule and no model applies to, with their kinds.
+/// Describes the number and kinds of records that no rule or model applies to.
 pub fn passed_over(unrecognised: &[(String, u64)], events: u64) -> String {
     let n = number(unrecognised.iter().map(|(_, count)| count).sum());
     let all = plural(events, "record", "records");

@@ -1,4 +1,4 @@
-//! Carries out an order and takes it back, by the conversations of its actuators.
+//! Executes and undoes action requests by performing their actuators' I/O.
 
 use super::driving::Done;
 use super::{LOOK_EVERY, Responses};
@@ -9,32 +9,32 @@ use response::run::{Input, Undo};
 use response::safety::Budget;
 use tokio::time::sleep;
 
-/// Bytes of what an agent says that variables may have: the state of a run has room for some.
+/// Maximum agent output stored in variables, which limits the size of a run's state.
 const OUTPUT_BYTES: usize = 8 << 10;
 
-/// For whom an order is taken up.
+/// The run to which an action belongs.
 #[derive(Clone)]
 pub(super) struct Duty {
     pub run: String,
     pub playbook: String,
-    /// It undoes something, which goes on while all responses are stopped.
+    /// Whether this is an undo, which proceeds even while responses are halted.
     pub undoes: bool,
 }
 
 impl Responses {
-    /// Carries out an order of a playbook. With `begun` it may have been carried out before.
+    /// Executes an action. If `is_retry` is set, it may already have been executed.
     pub(super) async fn carry_out(&self, duty: &Duty, order: &Order, begun: bool) -> Done {
         let (site, now, key) = (self.site(), self.needs.clock.wall(), order.key.clone());
         let site = site.unwrap_or_default();
         let step = match Errand::new(&duty.playbook, order, manner(begun), &site, now) {
             Ok(errand) => self.converse(errand, &site, duty).await,
-            // It may have been done by what was configured then.
+            // The earlier attempt may have succeeded under a different configuration.
             Err(error) if begun => Step::Unknown(error.to_string()),
             Err(error) => Step::Failed(error.to_string()),
         };
         let (input, effects) = match step {
             Step::Done(mut effects) => {
-                // It is kept with the variables that it sets.
+                // The output is stored in the variables that it sets, not in the effects.
                 let output = effects.iter_mut().map(|effect| std::mem::take(&mut effect.output));
                 let output = output.collect::<String>();
                 let is_too_long = output.len() > OUTPUT_BYTES;
@@ -49,7 +49,7 @@ impl Responses {
         Done { input, effects }
     }
 
-    /// Undoes what an order did.
+    /// Undoes an action.
     pub(super) async fn take_back(
         &self,
         duty: &Duty,
@@ -80,15 +80,15 @@ impl Responses {
         }
     }
 
-    /// Has a conversation to its end. One that acts changes nothing more once all responses are
-    /// stopped, but for undoing what it began.
+    /// Drives an execution to completion. Once responses are halted, it makes no further changes
+    /// except to roll back its own.
     async fn converse(&self, mut errand: Errand, site: &Site, duty: &Duty) -> Step {
         let now = self.needs.clock.wall();
-        // The run has taken its part of the site's budget before this.
+        // The action was already charged to the site's budget.
         let (mut budget, mut reply, mut refused) = (Budget::default(), None, false);
         loop {
-            // No actuator knows epochs. A node that stood still may have lost the run meanwhile,
-            // and is about to drop this conversation.
+            // Actuators do not check fencing tokens. A paused node may have lost the run, in which
+            // case this task is about to be dropped.
             while !self.owns(&duty.run) {
                 sleep(LOOK_EVERY).await;
             }
@@ -106,7 +106,7 @@ impl Responses {
     }
 }
 
-/// Whoever was at it before may be gone.
+/// Returns the execution mode, given whether an earlier attempt may have been interrupted.
 const fn manner(begun: bool) -> Manner {
     if begun { Manner::Again } else { Manner::First }
 }

@@ -1,4 +1,4 @@
-//! What a run asks people, in words, and what their answers mean to it.
+//! Formats a run's questions for users and interprets their answers.
 
 use super::Responses;
 use super::kept::Kept;
@@ -8,7 +8,7 @@ use response::document::Command;
 use response::run::{self, Answer, Question};
 use text::time;
 
-/// What a person is to do.
+/// Returns the instructions of a manual command, or the type of any other command.
 pub fn text(command: &Command) -> &str {
     match command {
         Command::Manual(line) => &line.command,
@@ -16,8 +16,9 @@ pub fn text(command: &Command) -> &str {
     }
 }
 
-/// What names a question in an answer. Each attempt at an order is asked about under another name:
-/// else a late "again" for the first one would send an order that the second one has carried out.
+/// Returns the ID by which an answer refers to a question. Each attempt at an action gets a
+/// different ID. Otherwise a late "again" for the first attempt would resend an action that the
+/// second one had executed.
 pub fn name(kept: &Kept, question: &Question) -> String {
     match kept.begun.get(&question.key) {
         Some(at) => format!("{}-{}", question.key, at.millis()),
@@ -25,7 +26,7 @@ pub fn name(kept: &Kept, question: &Question) -> String {
     }
 }
 
-/// The answers that fit a question.
+/// Returns the valid answers to a question.
 const fn fitting(question: &Question) -> &'static [Word] {
     match question.asked {
         run::Asked::Approval { .. } => &[Word::Approve, Word::Reject],
@@ -34,10 +35,10 @@ const fn fitting(question: &Question) -> &'static [Word] {
     }
 }
 
-/// What an answer means.
+/// Converts a user's reply to a run answer.
 ///
 /// # Errors
-/// When it does not fit the question.
+/// Returns a message if the reply is not valid for the question.
 pub fn answer(question: &Question, reply: &Reply) -> Result<Answer, String> {
     let Reply { answer, reason, values, .. } = reply.clone();
     if !fitting(question).contains(&answer) {
@@ -54,7 +55,7 @@ pub fn answer(question: &Question, reply: &Reply) -> Result<Answer, String> {
 }
 
 impl Responses {
-    /// A question in words.
+    /// Formats a question for display.
     pub(super) fn asked(&self, kept: &Kept, question: &Question) -> Asked {
         let mut plan = Vec::new();
         let says = match &question.asked {

@@ -1,4 +1,4 @@
-//! Begins playbooks by itself for new findings, as the site has said.
+//! Starts playbooks automatically for new findings, as the site has configured.
 
 use super::known::Active;
 use super::message::Begin;
@@ -13,26 +13,26 @@ use threat::ThreatId;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::time::{sleep, timeout};
 
-/// Seconds after which nobody expects that something is done about a finding by itself. Old logs
-/// that are sent again begin nothing.
+/// Maximum age of a finding that triggers an automatic response, in seconds. Replayed old logs
+/// start nothing.
 const NEW: f64 = 3_600.0;
 
-/// How often all findings are looked at.
+/// Interval between full rescans of the findings.
 const LOOK_AGAIN: Duration = Duration::from_secs(60);
 
-/// Playbooks that begin by themselves within an hour. People find room beside them, and what those
-/// of the last hours did can still be undone.
+/// Maximum automatic runs per hour. This leaves room for manual runs and retains recent runs long
+/// enough to be undone.
 const AN_HOUR: usize = 32;
 
-/// Who begins them, in what is kept of a run.
+/// The initiator recorded on automatic runs.
 pub(super) const BY: &str = "watchfire";
 
 impl Responses {
-    /// Looks at what changes, and after a gap at everything.
+    /// Processes changed findings, and rescans all of them after lagging.
     pub(super) async fn watch(self: Arc<Self>) {
         let mut changes = self.needs.changed.subscribe();
         loop {
-            // Now and then all is looked at: something may have kept a playbook from beginning.
+            // Also rescan periodically, in case a playbook could not start earlier.
             let heard = timeout(LOOK_AGAIN, changes.recv()).await;
             match heard.unwrap_or(Err(RecvError::Lagged(0))) {
                 Ok(records) => {
@@ -55,7 +55,7 @@ impl Responses {
         }
     }
 
-    /// The finding, if something might be done about it.
+    /// Returns a copy of the finding if it is recent, open and matches an automatic rule.
     fn wants(&self, record: &Record) -> Option<Record> {
         let config = self.config()?;
         let is_new = self.needs.clock.wall().since(record.last_seen) < NEW;
@@ -82,7 +82,7 @@ impl Responses {
         }
     }
 
-    /// Begins a playbook for a finding, unless that was done before.
+    /// Starts a playbook for a finding. The run ID is deterministic, so this is idempotent.
     async fn begin_once(self: &Arc<Self>, finding: ThreatId, active: &Active, approval: bool) {
         let id = format!("{finding}-{}", &blake3::hash(active.name.as_bytes()).to_hex()[..8]);
         if self.runs().contains_key(&*id) {

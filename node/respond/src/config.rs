@@ -1,4 +1,4 @@
-//! What a site says of responses: a document that all nodes get, written by people.
+//! The site's response configuration, a user-written document that is replicated to all nodes.
 
 use response::actions::Site;
 use response::choice::Criticality;
@@ -8,36 +8,37 @@ use std::collections::BTreeMap;
 use threat::entropy::mix64;
 use threat::{EntityId, Severity, ThreatClass};
 
-/// What a site says of responses.
+/// The contents of `response.toml`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, deny_unknown_fields)]
 pub struct Config {
-    /// Where people open the console, for links to runs.
+    /// Base URL of the console, used for links to runs.
     pub console: Option<String>,
-    /// What it acts with, and what no response may do.
+    /// The actuators and the safety policy.
     pub site: Site,
-    /// How much the organisation depends on hosts, accounts and networks: lists by `low`, `medium`,
-    /// `high` and `critical`. What is in none is medium.
+    /// Hosts, accounts and networks by business criticality: `low`, `medium`, `high` or `critical`.
+    /// Unlisted ones are medium.
     pub criticality: BTreeMap<Criticality, Vec<Entry>>,
-    /// Playbooks that begin by themselves.
+    /// Rules that start playbooks automatically.
     pub automatic: Vec<Automatic>,
 }
 
-/// When a playbook begins by itself: once for each finding.
+/// A rule that starts a playbook once for each matching finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Automatic {
-    /// The name of the playbook. Its active version is run.
+    /// Name of the playbook. Its active version is run.
     pub playbook: String,
-    /// Another one, which half of all entities get in its place, to see which succeeds more often.
+    /// An alternative playbook that half of all entities get instead, for an A/B test of their
+    /// success rates.
     #[serde(default)]
     pub against: Option<String>,
-    /// For findings at least as severe: `medium`, `high` or `critical`.
+    /// Minimum severity: `medium`, `high` or `critical`.
     pub severity: String,
-    /// For findings of these classes, such as `brute_force`; all without any.
+    /// Finding classes to match, such as `brute_force`. Empty matches all.
     #[serde(default)]
     pub classes: Vec<String>,
-    /// Whether a person has to agree to each step that acts.
+    /// Whether every action step requires approval.
     #[serde(default = "yes")]
     pub approval: bool,
 }
@@ -47,10 +48,10 @@ const fn yes() -> bool {
 }
 
 impl Config {
-    /// Reads such a document.
+    /// Parses and validates the document.
     ///
     /// # Errors
-    /// What is wrong, with its line.
+    /// Returns a description of the problem, with the line number for syntax errors.
     pub fn read(text: &[u8]) -> Result<Self, String> {
         let text = std::str::from_utf8(text).map_err(|_| "it is not UTF-8".to_owned())?;
         let config: Self = toml::from_str(text).map_err(|error| error.to_string())?;
@@ -70,12 +71,12 @@ impl Config {
         Ok(config)
     }
 
-    /// Where a person answers a run, after signing in.
+    /// Returns the console URL at which a signed-in user can answer a run.
     pub fn link(&self, run: &str) -> Option<String> {
         Some(format!("{}/responses?run={run}", self.console.as_ref()?.trim_end_matches('/')))
     }
 
-    /// How much the organisation depends on a host or an account.
+    /// Returns the criticality of a host or account.
     pub fn criticality_of(&self, name: &str) -> Criticality {
         let mut all = self.criticality.iter().rev();
         let found = all.find(|(_, entries)| entries.iter().any(|entry| entry.is(name)));
@@ -94,12 +95,13 @@ impl Automatic {
         found.ok_or_else(|| format!("{:?} is none of medium, high and critical", self.severity))
     }
 
-    /// The playbook for an entity: always the same, so that neither gains by the other.
+    /// Returns the playbook for an entity. The assignment is stable, so that neither playbook
+    /// benefits from the other's effects.
     pub fn arm(&self, entity: EntityId) -> &str {
         self.against.as_ref().filter(|_| mix64(entity.0) >> 63 == 1).unwrap_or(&self.playbook)
     }
 
-    /// Whether it is for such a finding.
+    /// Returns whether the rule matches a finding.
     pub fn wants(&self, class: ThreatClass, severity: Severity) -> bool {
         let classes = &self.classes;
         self.severity().is_ok_and(|least| severity >= least)

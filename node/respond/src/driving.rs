@@ -1,5 +1,5 @@
-//! Performs a run for as long as it is this node's: first the cluster agrees on how far it is, then
-//! what it asks for is done.
+//! Drives a run while this node owns it. Progress is committed to the control log before any effect
+//! is performed.
 
 use super::acting::Duty;
 use super::kept::{Error, Kept};
@@ -14,14 +14,14 @@ use threat::Timestamp;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// What became of an order.
+/// The result of an action.
 pub(super) struct Done {
     pub input: Input,
-    /// What it did, to undo exactly that.
+    /// The applied effects, stored for a later undo.
     pub effects: Vec<actions::Effect>,
 }
 
-/// What is under way for a run: orders, and the undoing of some.
+/// The actions and undos in flight for a run.
 #[derive(Default)]
 struct UnderWay {
     tasks: JoinSet<((Key, bool), Done)>,
@@ -30,7 +30,7 @@ struct UnderWay {
 }
 
 impl UnderWay {
-    /// Whether a run waits for something that was begun, and that nobody here is at.
+    /// Returns whether the run awaits an action or undo that was started but has no local task.
     fn has_lost(&self, kept: &Kept) -> bool {
         kept.run.open().iter().any(|effect| match effect {
             Effect::Do(Order { key, .. }) => {
@@ -44,7 +44,7 @@ impl UnderWay {
     }
 }
 
-/// What is to be done now, each with whether it may have been begun before.
+/// The actions and undos to start, each with whether it is a retry.
 #[derive(Default)]
 struct Wanted {
     orders: Vec<(Order, Result<bool, String>)>,
@@ -52,16 +52,16 @@ struct Wanted {
 }
 
 impl Responses {
-    /// Goes on with a run until it has ended, or is another node's.
+    /// Drives a run until it ends or moves to another node.
     pub(super) async fn drive(self: &Arc<Self>, id: &str) {
         let restarted = || Done { input: Input::Restarted, effects: Vec::new() };
         let (mut under_way, mut happened) = (UnderWay::default(), Some(restarted()));
-        // The version that is known here, and whether orders wait until responses go on.
+        // The last version processed here, and whether actions are on hold until responses resume.
         let (mut known, mut held) = (None, false);
         while self.owns(id) {
             let Some(version) = self.version(id) else { return };
             let Some(mut done) = happened.take() else {
-                // A person changed it, or what was held may be done now.
+                // A user changed the run, or the held actions may proceed.
                 let is_new = known != Some(version) || held && self.may_act();
                 happened = if is_new { Some(restarted()) } else { self.next(&mut under_way).await };
                 continue;
@@ -74,7 +74,8 @@ impl Responses {
                 }
                 None => return,
             };
-            // Else what a person changed meanwhile asks for things that nobody has heard of here.
+            // Otherwise a concurrent user change may have produced effects that this task has not
+            // seen.
             let is_whole = known == Some(version) || done.input == Input::Restarted;
             let before = kept.clone();
             if let Input::Done { key, .. } = &done.input {
@@ -82,7 +83,7 @@ impl Responses {
             }
             let now = self.needs.clock.wall();
             let effects = match done.input {
-                // Nothing was under way that is lost: deadlines stay as they are.
+                // No in-flight work was lost, so leave the deadlines unchanged.
                 Input::Restarted if !under_way.has_lost(&kept) => {
                     kept.run.step(now, Input::Woken);
                     let wake = kept.run.wake().map(Effect::WakeAt);
@@ -106,7 +107,8 @@ impl Responses {
                 Err(error) => {
                     match (error, &mut done.input) {
                         (Error::Overtaken, _) => sleep(LOOK_EVERY / 10).await,
-                        // What an agent said does not fit: it is done all the same.
+                        // The output made the state too large. Drop it, because the action still
+                        // succeeded.
                         (Error::Refused(_), Input::Done { output, .. }) if !output.is_empty() => {
                             output.clear();
                         }
@@ -115,7 +117,7 @@ impl Responses {
                             sleep(AGAIN).await;
                         }
                     }
-                    // The same happened to the state as it is now.
+                    // Apply the same input to the current state.
                     happened = Some(done);
                     continue;
                 }
@@ -128,12 +130,12 @@ impl Responses {
         }
     }
 
-    /// Whether responses may begin anything.
+    /// Returns whether new actions may start.
     fn may_act(&self) -> bool {
         !self.is_halted() && self.config().is_some()
     }
 
-    /// Waits for something to happen.
+    /// Waits up to one poll interval for an action result or a wake-up.
     async fn next(&self, under_way: &mut UnderWay) -> Option<Done> {
         let now = self.needs.clock.wall();
         let without = |input| Some(Done { input, effects: Vec::new() });
@@ -148,7 +150,7 @@ impl Responses {
                     Some(done)
                 }
                 Err(error) => {
-                    // Which order it was is not known: all that are not answered come again.
+                    // The failed action is unknown, so reissue all unanswered ones.
                     tracing::error!("an order stopped: {error}");
                     under_way.tasks.shutdown().await;
                     under_way.keys.clear();
@@ -159,7 +161,8 @@ impl Responses {
         }
     }
 
-    /// What is to be done now and is not under way. That it begins is noted in the run.
+    /// Selects the actions and undos that are not yet in flight, and records their start in
+    /// `stored`.
     fn wanted(
         &self,
         kept: &mut Kept,
@@ -175,7 +178,7 @@ impl Responses {
                 Effect::Do(order) if !under_way.keys.contains(&(order.key.clone(), false)) => {
                     let begun = kept.begun.contains_key(&order.key);
                     let budget = budget.get_or_insert_with(|| self.budget(&policy));
-                    // What was begun has taken its part.
+                    // A retry has already been charged.
                     let room = match begun {
                         true => Ok(()),
                         false => budget.take(&policy, &playbook, order.key.as_str(), now),
@@ -196,7 +199,7 @@ impl Responses {
         wanted
     }
 
-    /// What all runs did in the last hour.
+    /// Rebuilds the hourly budget from the actions of all runs.
     fn budget(&self, policy: &Policy) -> Budget {
         let kept = self.runs().into_values().filter_map(|run| Kept::read(&run.state).ok());
         let mut all: Vec<(Timestamp, String, Key)> = Vec::new();
@@ -206,7 +209,7 @@ impl Responses {
         all.sort_by_key(|(at, ..)| *at);
         let mut budget = Budget::default();
         for (at, playbook, key) in all {
-            // What was done was done, also where the policy has become stricter since.
+            // Ignore violations: past actions stand even if the policy has become stricter.
             let _ = budget.take(policy, &playbook, key.as_str(), at);
         }
         budget
@@ -247,7 +250,7 @@ impl Responses {
             });
         }
         for effect in effects {
-            // People look at the state for what they are asked.
+            // Questions need no dispatch, because users read them from the stored state.
             if let Effect::WakeAt(at) = effect {
                 under_way.wake = Some(at);
             }

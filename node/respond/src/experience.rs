@@ -1,4 +1,4 @@
-//! What came of runs, for those who choose playbooks later: a line for each in the control log.
+//! Run outcomes for playbook selection, stored as one line per run in the control log.
 
 use super::Responses;
 use super::kept::Kept;
@@ -10,13 +10,14 @@ use response::run;
 use std::collections::BTreeMap;
 use threat::{Text, ThreatClass, Timestamp};
 
-/// The format of a line.
+/// Version of the line format.
 const FORMAT: u8 = 1;
 
-/// The line of a run that has ended; none before. One that was for no finding teaches nothing.
+/// Encodes the outcome of a finished run, or returns `None` if it has not finished. The line is
+/// empty for a run without a finding.
 pub fn line(kept: &Kept, now: Timestamp) -> Option<Text> {
     let success = *kept.run.outcome()? == run::Outcome::Succeeded;
-    // What the site's own policy refused says nothing of the playbook either.
+    // A run that the safety policy blocked is not evidence about the playbook either.
     let case = kept.about.case.as_ref().filter(|_| success || !kept.begun.is_empty());
     let Some(case) = case else { return Some(Text::default()) };
     let seconds = now.since(kept.about.begun).clamp(0.0, f64::from(u32::MAX)) as u32;
@@ -40,7 +41,7 @@ impl Responses {
         lines.iter().filter_map(|line| read(line)).collect()
     }
 
-    /// What is known of earlier runs.
+    /// Builds the experience from all stored outcomes.
     pub(super) fn experience(&self) -> Experience {
         let mut experience = Experience::default();
         for outcome in self.outcomes() {
@@ -49,15 +50,15 @@ impl Responses {
         experience
     }
 
-    /// Which of two playbooks succeeds more often.
+    /// Compares the success rates of two playbooks.
     pub(super) async fn compare(&self, [a, b]: &[String; 2]) -> Result<[Arm; 2], String> {
         let playbooks = self.playbooks().await;
-        // The last word on a run counts: it may have been undone after it succeeded.
+        // The latest outcome of a run wins, because it may have been undone after succeeding.
         let runs = self.outcomes().into_iter().map(|it| ((it.at, it.run.clone()), it));
         let runs: BTreeMap<_, Outcome> = runs.collect();
         let ids = [named(&playbooks, a)?, named(&playbooks, b)?].map(|it| &it.playbook.id);
         let of = |id| runs.values().filter(move |it| it.playbook == id);
-        // What one did before there was the other is of another time.
+        // Compare only the period in which both playbooks were in use.
         let since = ids.iter().filter_map(|id| Some(of(id.as_str()).next()?.at)).max();
         let [a, b] = ids.map(|id| {
             of(id.as_str())
@@ -69,14 +70,15 @@ impl Responses {
     }
 }
 
-/// The first run of one is paired with the first of the other, and so on: pairs stay as they are.
+/// Tests whether `own` succeeds more often than `other`. Runs are paired in order, so new runs
+/// never change existing pairs.
 fn arm(own: &[bool], other: &[bool]) -> Arm {
     let mut bet = Bet::default();
     for (own, other) in own.iter().zip(other) {
         bet.add(f64::from(*own) - f64::from(*other));
     }
     let succeeded = own.iter().filter(|is| **is).count();
-    // Either could win by chance.
+    // Double the threshold, because either playbook could win by chance.
     Arm { runs: own.len(), succeeded, better: bet.wealth() >= 2.0 * PROOF }
 }
 

@@ -1,5 +1,5 @@
-//! The playbooks of a run as one graph, laid out in rows: branches stand indented between their
-//! step and what follows it.
+//! Lays out the playbooks of a run as one graph in rows. Branches are indented between their step
+//! and its successor.
 
 use super::message::{Step, Vertex};
 use response::actions::redact_urls;
@@ -8,21 +8,21 @@ use response::run::{Run, Shown, Status};
 use std::collections::BTreeSet;
 use text::time;
 
-/// Steps that are drawn: some screens full, and a bound for the walk's depth.
+/// Maximum number of steps drawn. This fills a few screens and bounds the recursion depth.
 const DRAWN: usize = 200;
 
-/// A playbook and one of its steps, by their ids.
+/// A playbook ID and a step ID.
 type Name<'a> = (&'a str, &'a str);
 
 struct Walk<'a> {
     run: &'a Run,
     shown: Vec<Shown>,
     seen: BTreeSet<Name<'a>>,
-    /// Each after all that it leads to.
+    /// In post-order: each row follows all of its successors.
     rows: Vec<(Name<'a>, Vertex, Vec<Name<'a>>)>,
 }
 
-/// The graph of a run.
+/// Returns the graph of a run.
 pub fn graph(run: &Run) -> Vec<Vertex> {
     let mut walk = Walk { run, shown: run.steps(), seen: BTreeSet::new(), rows: Vec::new() };
     let first = walk.shown.first().and_then(|shown| walk.playbook(&shown.playbook));
@@ -44,7 +44,7 @@ impl<'a> Walk<'a> {
     fn visit(&mut self, name: Name<'a>, depth: usize, when: String) -> Option<()> {
         let playbook = self.playbook(name.0)?;
         let step = playbook.workflow.get(name.1)?;
-        // Where a branch ends is seen without a row for it.
+        // The end of a branch needs no row of its own.
         let is_plain = step.kind == Kind::End && depth > 0 && when.is_empty();
         if is_plain || self.seen.len() >= DRAWN || !self.seen.insert(name) {
             return None;
@@ -59,7 +59,7 @@ impl<'a> Walk<'a> {
         if let (Kind::Start, Some(to)) = (&step.kind, &playbook.workflow_exception) {
             ways.push(((name.0, to), "if anything fails".into()));
         }
-        // What is walked first stands last, and keeps steps that branches lead back to.
+        // The first edge walked ends up last, and owns the steps at which branches rejoin.
         ways.sort_by_key(|(_, when)| when.is_empty());
         for (to, when) in ways.iter().rev() {
             self.visit(*to, depth + usize::from(!when.is_empty()), when.clone());
@@ -71,7 +71,7 @@ impl<'a> Walk<'a> {
     }
 }
 
-/// When the way of a property is taken.
+/// Returns the label of the edge defined by `property`.
 fn condition(property: &[&str]) -> String {
     match property {
         ["on_failure"] => "if it fails".into(),
@@ -83,7 +83,7 @@ fn condition(property: &[&str]) -> String {
     }
 }
 
-/// A step in words.
+/// Converts a step to its API representation.
 pub fn told(run: &Run, shown: &Shown, depth: usize) -> Step {
     let step = run.step_of_playbook(&shown.playbook, &shown.step);
     let name = step.map(|step| &*step.name).filter(|name| !name.is_empty());

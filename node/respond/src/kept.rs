@@ -1,4 +1,4 @@
-//! A run as the cluster agrees on it: changed by whoever knows how it is, and by nobody else.
+//! The state of a run in the control log. Updates use compare-and-swap on the run's version.
 
 use super::Responses;
 use super::experience::line;
@@ -14,68 +14,65 @@ use std::time::Duration;
 use threat::{Text, ThreatId, Timestamp};
 use tokio::time::sleep;
 
-/// How often it is looked whether something came that was agreed on.
+/// Interval for polling whether a committed write has been applied locally.
 const SOON: Duration = Duration::from_millis(2);
 
-/// The format of a run's state; it stands in each.
+/// Version of the stored format, recorded in each run.
 const FORMAT: u32 = 1;
 
-/// What a run is for.
+/// The origin of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct About {
-    /// The finding, if it is for one.
+    /// The finding that triggered the run, if any.
     pub finding: Option<ThreatId>,
-    /// Whom the finding is about.
+    /// The finding's entity.
     pub entity: String,
-    /// The case that it is.
+    /// The case for which the playbook was selected.
     pub case: Option<Case>,
-    /// The name of the playbook.
+    /// Name of the playbook.
     pub playbook: String,
-    /// Its id.
     pub playbook_id: String,
-    /// Its version.
     pub version: u64,
-    /// Who began it.
+    /// The initiator.
     pub by: Text,
-    /// When.
+    /// Start time.
     pub begun: Timestamp,
 }
 
-/// A run with what its node has to know to go on.
+/// A run and the bookkeeping that a node needs to resume it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Kept {
     format: u32,
-    /// What it is for.
     pub about: About,
-    /// The machine.
+    /// The state machine.
     pub run: Run,
-    /// Orders for which something may have been sent, and since when.
+    /// Actions for which a request may have been sent, with their start times.
     pub begun: BTreeMap<Key, Timestamp>,
-    /// Orders for whose undoing something may have been sent.
+    /// Actions for which an undo request may have been sent.
     pub undoing: BTreeSet<Key>,
-    /// What they did, to undo exactly that.
+    /// The applied effects of each action, stored for a later undo.
     pub effects: BTreeMap<Key, Vec<Effect>>,
 }
 
-/// Why a run was not stored.
+/// An error from storing a run.
 #[derive(Debug)]
 pub enum Error {
-    /// Somebody changed it in between.
+    /// The run was modified concurrently.
     Overtaken,
-    /// It cannot be stored, whoever tries.
+    /// The write was rejected, and retrying will not help.
     Refused(String),
-    /// The cluster did not answer.
+    /// The cluster did not respond, so the outcome is unknown.
     NoAnswer(String),
 }
 
 impl Kept {
-    /// A run that begins.
     pub fn new(about: About, run: Run) -> Self {
         let (begun, undoing, effects) = (BTreeMap::new(), BTreeSet::new(), BTreeMap::new());
         Self { format: FORMAT, about, run, begun, undoing, effects }
     }
 
-    /// A run that is stopped need not wait for orders of which nothing was sent, nor undo them.
+    /// Fails the actions of a stopped run that were never sent, so that they are neither awaited
+    /// nor undone.
     pub(super) fn drop_unsent(&mut self, now: Timestamp) {
         let orders = self.run.orders().iter().filter(|given| given.is_under_way());
         let keys = orders.map(|given| given.order.key.clone());
@@ -85,7 +82,7 @@ impl Kept {
         }
     }
 
-    /// Until when what it did lasts, if nobody undoes it.
+    /// Returns the time at which the run's last reversible effect expires if it is not undone.
     fn lasts(&self, now: Timestamp) -> Timestamp {
         let is_there = |key: &Key| {
             let mut orders = self.run.orders().iter().filter(|given| given.order.key == *key);
@@ -111,19 +108,20 @@ impl Kept {
 }
 
 impl Responses {
-    /// A run with its version.
+    /// Loads a run and its version.
     pub(super) fn load(&self, id: &str) -> Option<(u64, Result<Kept, String>)> {
         let look = |log: &ControlLog| log.runs().all().get(id).cloned();
         let run = self.needs.view.read(look)??;
         Some((run.version, Kept::read(&run.state)))
     }
 
-    /// The version of a run.
+    /// Returns the version of a run.
     pub(super) fn version(&self, id: &str) -> Option<u64> {
         self.needs.view.read(|log| log.runs().all().get(id).map(|run| run.version))?
     }
 
-    /// Has the cluster agree on how far a run is; gives its new version, once it is known here.
+    /// Commits a run if its version is still `expected`. Returns the new version once this node has
+    /// applied it.
     pub(super) async fn save(&self, expected: Option<u64>, kept: &Kept) -> Result<u64, Error> {
         let json = serde_json::to_vec(kept).map_err(|error| Error::Refused(error.to_string()))?;
         let outcome = line(kept, self.needs.clock.wall());
@@ -132,7 +130,7 @@ impl Responses {
         let put = Command::PutRun { id, expected, state, outcome, lasts };
         match self.needs.view.propose(put).await {
             Ok(Reply::Version(version)) => {
-                // This node may hear of it a moment after the one that leads.
+                // A follower may apply the entry shortly after the leader.
                 while self.version(kept.run.id()).is_some_and(|known| known < version) {
                     sleep(SOON).await;
                 }

@@ -1,4 +1,4 @@
-//! Playbooks that are agreed on, read once.
+//! A cache of the parsed active playbooks.
 
 use super::Responses;
 use regions::control_log::{ControlLog, Hash};
@@ -7,23 +7,22 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use threat::{Text, lock};
 
-/// Playbooks that were read, by the hash of their documents.
+/// Parsed playbooks, keyed by document hash.
 #[derive(Default)]
 pub struct Known(Mutex<BTreeMap<Hash, Arc<Playbook>>>);
 
-/// A playbook that may be run.
+/// The active version of a playbook.
 #[derive(Clone, Debug)]
 pub struct Active {
-    /// Its name in the cluster.
+    /// The name under which it is published.
     pub name: Text,
-    /// Its active version.
     pub version: u64,
-    /// What it says.
     pub playbook: Arc<Playbook>,
 }
 
 impl Responses {
-    /// All active playbooks that can be read. One that is not here yet is left out.
+    /// Returns the active playbooks, skipping those that cannot be parsed or have not reached this
+    /// node yet.
     pub(super) async fn playbooks(&self) -> Vec<Active> {
         let named = |log: &ControlLog| {
             let all = log.playbooks().all().iter();

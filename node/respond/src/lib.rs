@@ -1,12 +1,12 @@
-//! Responses: playbooks that are run for findings, by the machines of the crate `response`.
+//! Runs playbooks for findings, using the state machines of the `response` crate.
 //!
-//! The state of a run is in the control log. The node that owns the workload which the run's id
-//! falls into performs what it asks for; before anything happens in the world, the cluster has
-//! agreed on how far the run is ([`kept`]). So a run goes on when its node is lost, and what may
-//! have been done by then is looked for first. A region that is cut off can agree on nothing, and
-//! does nothing.
+//! A run's state is stored in the control log. The node that owns the shard of the run's ID
+//! performs its effects, and always commits the run's progress before any external change
+//! ([`stored`]). A run therefore resumes after a node failure, and first checks which actions
+//! already took effect. A partitioned region cannot commit, so it performs no actions.
 //!
-//! People speak to any node: what they answer changes the state, and the owner sees it there.
+//! Users can send requests to any node. Their answers update the stored state, which the owner
+//! polls.
 
 mod acting;
 pub mod adapters;
@@ -52,59 +52,57 @@ use tokio::sync::broadcast;
 use tokio::task::JoinSet;
 use tokio::time::sleep;
 
-/// How often a node looks which runs are its own, and whether people changed them.
+/// Interval for polling run ownership and changes made by users.
 const LOOK_EVERY: Duration = Duration::from_millis(150);
 
-/// How often the addresses of protected names are looked up.
+/// Interval for resolving protected host names.
 const FIND_EVERY: Duration = Duration::from_secs(60);
 
-/// Pause after something that has to be tried again.
+/// Delay before a retry.
 const AGAIN: Duration = Duration::from_secs(1);
 
-/// Messages of changed findings that wait for this. After a gap all findings are looked at.
+/// Capacity of the channel of changed findings. A lagging receiver rescans all findings.
 pub const CHANGES: usize = 256;
 
-/// Findings that changed, as this node hears of them.
+/// Broadcasts the findings that changed on this node.
 pub type Changed = broadcast::Sender<Arc<Vec<Record>>>;
 
-/// What responding needs of its node.
+/// The dependencies of the response service.
 pub struct Needs {
-    /// What is agreed on.
+    /// Access to the control log.
     pub view: View,
-    /// Who owns what.
+    /// Shard ownership.
     pub cluster: Arc<dyn ClusterView>,
-    /// What was found.
+    /// The replicated findings.
     pub threats: Arc<Replication>,
-    /// Tells what changes of it.
+    /// Notifications of changed findings.
     pub changed: Changed,
-    /// Counts responses that do not start and outputs that are dropped.
+    /// Counts responses that fail to start and outputs that are dropped.
     pub losses: Losses,
-    /// Files and actuators.
+    /// Access to documents and actuators.
     pub outside: Arc<dyn Outside>,
-    /// The clocks.
     pub clock: Arc<dyn Clock>,
 }
 
-/// Runs playbooks, and answers about them.
+/// The response service: runs playbooks and serves requests about runs.
 pub struct Responses {
     needs: Needs,
     known: Known,
-    /// The configuration with the hash of its document.
+    /// The cached configuration and the hash of its document.
     config: Mutex<Option<(Hash, Arc<Config>)>>,
-    /// Addresses of what is protected by its name.
+    /// Resolved addresses of the protected host names.
     found: Mutex<Vec<Entry>>,
-    /// Whoever takes a part of what responses may do in an hour.
+    /// Serializes charges against the hourly effect budget.
     spending: tokio::sync::Mutex<()>,
 }
 
 impl Responses {
-    /// Those of a node.
     pub fn new(needs: Needs) -> Arc<Self> {
         let (known, config, found) = (Known::default(), Mutex::default(), Mutex::default());
         Arc::new(Self { needs, known, config, found, spending: tokio::sync::Mutex::default() })
     }
 
-    /// Its actors: one performs runs, one begins playbooks for findings by itself.
+    /// Returns the two actors: one drives runs, and the other starts playbooks automatically.
     pub fn services(self: &Arc<Self>) -> [Service; 2] {
         let [performing, shown, watching] = [self; 3].map(Arc::clone);
         let runs =
@@ -114,8 +112,8 @@ impl Responses {
         [runs.showing(state(move || shown.own_runs())), selector]
     }
 
-    /// Has a task for each run that is this node's. One that fails begins anew from what is agreed
-    /// on, and no other is touched.
+    /// Runs one task per owned run. A task that panics restarts from the committed state without
+    /// affecting the others.
     async fn run(self: Arc<Self>) {
         let (mut tasks, mut driven) = (JoinSet::new(), BTreeSet::new());
         let mut looked = None;
@@ -142,7 +140,7 @@ impl Responses {
         }
     }
 
-    /// The runs that have not ended and that this node performs.
+    /// Returns the IDs of the unfinished runs that this node owns.
     fn own_runs(&self) -> Vec<Text> {
         let look = |log: &ControlLog| {
             let all = log.runs().all().iter().filter(|(_, run)| run.ended.is_none());
@@ -152,14 +150,15 @@ impl Responses {
         open.into_iter().filter(|id| self.owns(id)).collect()
     }
 
-    /// Whether this node performs a run, or begins those of a finding.
+    /// Returns whether this node owns the given run or finding ID.
     fn owns(&self, name: &str) -> bool {
         let cluster = &self.needs.cluster;
         let shard = hash_bytes(name.as_bytes()) % cluster.shards().max(1) as u64;
         cluster.owner(shard as usize).is_some_and(|owner| cluster.acts(owner.workload))
     }
 
-    /// What the site has said of responses. Nothing is done before it has, nor before it came here.
+    /// Returns the site's response configuration. No action runs until it is committed and has
+    /// reached this node.
     fn config(&self) -> Option<Arc<Config>> {
         let hash = |log: &ControlLog| Some(log.documents().all().get(RESPONSE_CONFIG)?.hash);
         let hash = self.needs.view.read(hash).flatten()?;
@@ -174,8 +173,8 @@ impl Responses {
         Some(read)
     }
 
-    /// What responses act with, with the nodes of the cluster among what is protected, and the
-    /// addresses of what is protected by its name.
+    /// Returns the actuator configuration, with the cluster's nodes and the resolved addresses of
+    /// protected names added to the safety policy.
     fn site(&self) -> Option<Site> {
         let mut site = self.config()?.site.clone();
         let nodes = |log: &ControlLog| {
@@ -190,7 +189,7 @@ impl Responses {
         Some(site)
     }
 
-    /// Finds the addresses of what is protected by its name.
+    /// Resolves the protected host names.
     async fn find_protected(&self) {
         let Some(site) = self.site() else { return };
         let names: Vec<String> = site.policy().names().map(ToOwned::to_owned).collect();
@@ -198,13 +197,13 @@ impl Responses {
         *lock(&self.found) = found.into_iter().map(Entry::from).collect();
     }
 
-    /// Whether people have stopped all responses.
+    /// Returns whether an operator has halted all responses.
     fn is_halted(&self) -> bool {
         let flag = |log: &ControlLog| log.settings().flags().contains_key(STOPPED);
         self.needs.view.read(flag).unwrap_or(true)
     }
 
-    /// The runs that are agreed on, by id.
+    /// Returns the committed runs by ID.
     fn runs(&self) -> BTreeMap<Text, regions::control_log::Run> {
         self.needs.view.read(|log| log.runs().all().clone()).unwrap_or_default()
     }

@@ -1,188 +1,183 @@
-//! What people ask of responses, and what a node says. It lies as JSON behind the messages of the
-//! control lane.
+//! Request and response types of the response service. They are sent as JSON after the control
+//! lane's message header.
 
 use cluster::rpc::JsonMessage;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// What is asked.
+/// A request to the response service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Ask {
-    /// All runs that are known, the latest first.
+    /// Lists all runs, newest first.
     List,
-    /// One with its steps and questions.
+    /// Returns one run with its steps and questions.
     Show(String),
-    /// Which playbook to run for a finding, and why.
+    /// Ranks the playbooks for a finding.
     Propose(String),
-    /// What a playbook would do.
+    /// Returns the actions that a playbook would take.
     Plan(Begin),
-    /// What a playbook would have done about past findings.
+    /// Simulates a playbook on past findings.
     Replay(Replay),
-    /// Which of two active playbooks succeeds more often.
+    /// Compares the success rates of two active playbooks.
     Compare([String; 2]),
-    /// Run it. The person is believed if a node asks for them.
+    /// Starts a playbook. The user name is trusted only if a node forwards the request.
     Begin(Begin, String),
-    /// Answer a question of a run.
+    /// Answers a question of a run.
     Answer {
-        /// The run.
         run: String,
-        /// The answer.
         reply: Reply,
-        /// The person, if a node asks for them.
+        /// The user's name, if a node forwards the request.
         by: String,
     },
-    /// Stop a run and undo what it did; also one that has ended.
+    /// Stops a run and undoes its effects. Also applies to a finished run.
     Stop {
-        /// The run.
         run: String,
-        /// The person, if a node asks for them.
+        /// The user's name, if a node forwards the request.
         by: String,
     },
 }
 
-/// What a node says.
+/// A response from the response service.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Said {
-    /// The runs.
     Runs(Vec<Brief>),
-    /// A run.
     Run(Box<Detail>),
-    /// Playbooks, the best first.
+    /// Playbooks, best first.
     Proposals(Vec<Proposal>),
-    /// What would be done.
+    /// The planned actions.
     Plan(Plan),
-    /// What would have been done.
+    /// The result of a replay.
     Replayed(Replayed),
-    /// How each of the two did.
+    /// The results of the two compared playbooks.
     Compared([Arm; 2]),
-    /// The run that began.
+    /// The ID of the started run.
     Begun(String),
-    /// It is done.
+    /// The request succeeded.
     Done,
-    /// It is not, for this reason.
+    /// The request failed for the given reason.
     Failed(String),
 }
 
-/// A playbook that is to be run.
+/// A request to run a playbook.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 pub struct Begin {
-    /// What the run is called; drawn without it. One that is there already is not begun again.
+    /// Run ID. Generated if omitted. A run whose ID already exists is not started again.
     pub id: Option<String>,
-    /// The name of the playbook. Its active version is run.
+    /// Name of the playbook. Its active version is run.
     pub playbook: String,
-    /// The finding that it is for.
+    /// ID of the finding to respond to.
     pub finding: Option<String>,
-    /// Values of its external variables, beside those that the finding gives.
+    /// Values for the playbook's external variables, in addition to those from the finding.
     pub values: BTreeMap<String, String>,
-    /// Whether a person has to agree to each step that acts.
+    /// Whether every action step requires approval.
     pub approval: bool,
 }
 
-/// A run in a list.
+/// A summary of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Brief {
-    /// Its id.
+    /// Run ID.
     pub id: String,
-    /// The playbook.
+    /// Name of the playbook.
     pub playbook: String,
-    /// Its version.
+    /// Version of the playbook.
     pub version: u64,
-    /// The finding that it is for.
+    /// ID of the finding that the run responds to.
     pub finding: Option<String>,
-    /// Whom the finding is about.
+    /// The finding's entity.
     pub entity: String,
-    /// Who began it.
+    /// The user that started the run, or `watchfire` for an automatic run.
     pub by: String,
-    /// When.
+    /// Start time.
     pub begun: String,
-    /// `waiting` for a person, `running`, `succeeded`, `failed` or `stopped`.
+    /// One of `waiting` (for a user), `running`, `succeeded`, `failed` or `stopped`.
     pub status: String,
-    /// What it waits for, or how it ended.
+    /// The pending question, or details of the outcome.
     pub says: String,
-    /// It was stopped, and not all could be undone.
+    /// Whether the run was stopped and some effects could not be undone.
     pub stays: bool,
 }
 
-/// A run with all that is known of it.
+/// The full details of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Detail {
-    /// As in a list.
+    /// The run's summary.
     #[serde(flatten)]
     pub brief: Brief,
-    /// Its steps.
+    /// The steps of the run.
     pub steps: Vec<Step>,
-    /// Its playbooks as a graph, in an order in which ways lead down.
+    /// The run's playbooks as a graph, ordered so that edges point to later entries.
     pub graph: Vec<Vertex>,
-    /// Where people answer it, if the site has said where its console is.
+    /// Console URL for answering the run, if a console address is configured.
     pub link: Option<String>,
-    /// What people are asked.
+    /// The pending questions.
     pub questions: Vec<Asked>,
-    /// What it did.
+    /// The effects that the run applied.
     pub effects: Vec<Effect>,
 }
 
-/// A step of a run. One that is repeated is here once for each time.
+/// A step of a run. A repeated step appears once per execution.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Step {
-    /// Its name.
+    /// Name of the step.
     pub name: String,
-    /// `waiting`, `running`, `done`, `failed`, `unknown`, `skipped` or `undone`.
+    /// One of `waiting`, `running`, `done`, `failed`, `unknown`, `skipped` or `undone`.
     pub status: String,
-    /// Since when.
+    /// Time of the last status change.
     pub since: Option<String>,
-    /// What came of it, or what it waits for.
+    /// The step's result, or its reason for waiting.
     pub result: String,
-    /// How many steps are around it.
+    /// Nesting depth.
     pub depth: usize,
 }
 
-/// What people are asked.
+/// A question that awaits a user's answer.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Asked {
-    /// What names the question in an answer.
+    /// The ID to pass in the answer.
     pub key: String,
-    /// In words.
+    /// Text of the question.
     pub says: String,
-    /// What would be done if they agree.
+    /// The actions that approval would trigger.
     pub plan: Vec<String>,
-    /// The answers that fit.
+    /// The valid answers.
     pub answers: Vec<Word>,
-    /// No answer until then is a no.
+    /// The question counts as rejected if it is not answered by this time.
     pub deadline: String,
 }
 
-/// What a run did.
+/// An effect that a run applied.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Effect {
-    /// What.
+    /// Description of the effect.
     pub says: String,
-    /// When it ends by itself.
+    /// Expiry time, if the effect expires on its own.
     pub until: Option<String>,
 }
 
-/// What a person says to a run.
+/// An answer to a run's question.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Word {
-    /// It may go on.
+    /// Approve the step.
     Approve,
-    /// It may not, or something is not done and will not be.
+    /// Reject the step, or report that an action is not done and will not be.
     Reject,
-    /// Something is done.
+    /// Report that an action is done.
     Done,
-    /// Something is to be tried once more.
+    /// Retry an action.
     Again,
 }
 
 impl Word {
-    /// As it is written.
+    /// Returns the serialized name.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Approve => "approve",
@@ -193,125 +188,126 @@ impl Word {
     }
 }
 
-/// An answer to a question of a run.
+/// A request to answer a run's question.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields, rename_all = "camelCase")]
 pub struct Reply {
-    /// Which question; not needed if the run asks one alone.
+    /// ID of the question. Optional if the run has only one.
     #[serde(default)]
     pub question: Option<String>,
     /// The answer.
     pub answer: Word,
-    /// Why.
+    /// Reason for the answer.
     #[serde(default)]
     pub reason: String,
-    /// Values of variables that the question asks for.
+    /// Values for the variables that the question requests.
     #[serde(default)]
     pub values: BTreeMap<String, String>,
 }
 
-/// A playbook that might be run for a finding.
+/// A playbook that is proposed for a finding.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Proposal {
-    /// Its name.
+    /// Name of the playbook.
     pub playbook: String,
-    /// Its active version.
+    /// The active version.
     pub version: u64,
-    /// What it is for.
+    /// Description of the playbook.
     pub says: String,
-    /// How likely it succeeds, as `0.86 ± 0.05, 41 runs in such cases`; or why it is not for this.
+    /// The estimated success rate, such as `0.86 ± 0.05, 41 runs in such cases`, or the reason that
+    /// the playbook is ineligible.
     pub why: String,
-    /// Whether it can be run for this finding.
+    /// Whether the playbook can run for this finding.
     pub fits: bool,
-    /// Minutes that it takes.
+    /// Estimated median duration in minutes.
     pub minutes: Option<f64>,
-    /// What it may do to the organisation, from 0 to 100.
+    /// Potential business impact, from 0 to 100.
     pub impact: u8,
-    /// What it would do.
+    /// The actions that the playbook would take.
     pub plan: Plan,
 }
 
-/// What a playbook would do, if all goes well.
+/// The actions that a playbook would take if every step succeeds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Plan {
-    /// Step by step.
+    /// The actions, in order.
     pub steps: Vec<String>,
-    /// What keeps it from being done.
+    /// Problems that would prevent the run.
     pub problems: Vec<String>,
 }
 
-/// A step of a playbook in the graph of a run.
+/// A step in the graph of a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Vertex {
-    /// The step as it was the last time.
+    /// The step's latest execution.
     #[serde(flatten)]
     pub step: Step,
-    /// When it comes, such as `if it fails`; empty if always.
+    /// The condition that leads to the step, such as `if it fails`. Empty if unconditional.
     pub when: String,
-    /// The steps that it leads to, by their place in the graph.
+    /// Indices of the successor steps in the graph.
     pub next: Vec<usize>,
 }
 
-/// A playbook that is to be tried on past findings.
+/// A request to simulate a playbook on past findings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(default, deny_unknown_fields, rename_all = "camelCase")]
 #[schema(as = PlaybookReplay)]
 pub struct Replay {
-    /// The name of an active playbook.
+    /// Name of an active playbook.
     pub playbook: String,
-    /// In its place, the text of one that need not be published.
+    /// The text of a playbook to use instead. It does not need to be published.
     pub document: Option<String>,
-    /// How many days back; 30 without it.
+    /// Number of days to replay. Defaults to 30.
     pub days: Option<u32>,
-    /// Values of its external variables, beside those that findings give.
+    /// Values for the playbook's external variables, in addition to those from the findings.
     pub values: BTreeMap<String, String>,
 }
 
-/// What a playbook would have done.
+/// The result of simulating a playbook on past findings.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Replayed {
-    /// Findings of these days.
+    /// Number of findings in the period.
     pub findings: u64,
-    /// Those of them that it is for.
+    /// Number of findings that the playbook applies to.
     pub met: u64,
-    /// Those of them that it is for and that analysts called false.
+    /// Number of those matches that analysts labelled as false positives.
     pub false_positives: u64,
-    /// The latest of those that it is for, with what it would have done.
+    /// The most recent matches, each with its planned actions.
     pub latest: Vec<Met>,
 }
 
-/// A finding that a playbook is for.
+/// A past finding that a playbook applies to.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Met {
-    /// Its id.
+    /// Finding ID.
     pub finding: String,
-    /// When it was last seen.
+    /// Time at which the finding was last seen.
     pub time: String,
-    /// Whom it is about.
+    /// The finding's entity.
     pub entity: String,
-    /// Its class.
+    /// Finding class.
     pub class: String,
-    /// Analysts called it false.
+    /// Whether analysts labelled the finding as a false positive.
     pub false_positive: bool,
-    /// The playbook would have begun by itself.
+    /// Whether the playbook would have started automatically.
     pub automatic: bool,
-    /// What it would have done.
+    /// The actions that the playbook would have taken.
     pub plan: Plan,
 }
 
-/// How one of two playbooks did.
+/// The results of one playbook in an A/B comparison.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Arm {
-    /// Its runs for findings that have ended and are remembered.
+    /// Number of finished runs for findings in the retained history.
     pub runs: usize,
-    /// Those that succeeded.
+    /// Number of successful runs.
     pub succeeded: usize,
-    /// It is proven to succeed more often than the other.
+    /// Whether it succeeds significantly more often than the other playbook.
     pub better: bool,
 }
 

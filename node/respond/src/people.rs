@@ -1,4 +1,4 @@
-//! What people ask of responses, at any node.
+//! Handles user requests about runs. Any node can serve them.
 
 use super::graph::{graph, told};
 use super::kept::{Error, Kept};
@@ -13,11 +13,11 @@ use text::time;
 use threat::Text;
 use tokio::time::sleep;
 
-/// How often a change is tried while others change the same run.
+/// Maximum attempts to update a run under contention.
 const TRIES: usize = 10;
 
 impl Responses {
-    /// Answers about runs, and changes them for who may.
+    /// Authorizes and handles a request.
     async fn answer(&self, caller: &Caller, ask: Ask) -> Said {
         let is_node = matches!(caller.identity.who, Who::Node { .. });
         let name = |told: String| match caller.operator() {
@@ -44,7 +44,7 @@ impl Responses {
         said.unwrap_or_else(Said::Failed)
     }
 
-    /// What an answer means to a run as it is.
+    /// Converts a reply to an input for the run in its current state.
     fn answered(&self, kept: &Kept, reply: &Reply, by: &str) -> Result<Input, String> {
         let questions = self.questions(kept);
         let question = match &reply.question {
@@ -58,13 +58,14 @@ impl Responses {
         Ok(Input::Answered { key, by: by.into(), answer })
     }
 
-    /// Tells a run something. The node that performs it sees it there.
+    /// Applies an input to a stored run. The owning node picks up the change.
     async fn tell(
         &self,
         id: &str,
         input: impl Fn(&Kept) -> Result<Input, String>,
     ) -> Result<(), String> {
-        // Set once a write got no answer. It may be applied, which makes later tries look invalid.
+        // Set once a write gets no response. The write may have been applied, which makes later
+        // attempts look invalid.
         let mut lost = None;
         let result = self.update(id, input, &mut lost).await;
         result.map_err(|reason| {
@@ -92,7 +93,7 @@ impl Responses {
                 return Err(note);
             }
             if let Input::Answered { key, answer: Answer::Again, .. } = input {
-                // The person knows that it was not done: it is sent as if for the first time.
+                // The user knows that the action had no effect, so send it as a first attempt.
                 kept.begun.remove(key);
             }
             kept.drop_unsent(self.needs.clock.wall());
@@ -156,7 +157,7 @@ impl Responses {
         }
     }
 
-    /// What people are asked now.
+    /// Returns the run's pending questions.
     pub(super) fn questions(&self, kept: &Kept) -> Vec<Question> {
         if kept.run.outcome().is_some() {
             return Vec::new();

@@ -1,4 +1,4 @@
-//! What a playbook would do: the machine of a run, told that everything goes well.
+//! Previews a playbook by running its state machine with every action succeeding.
 
 use super::Responses;
 use super::asking::text;
@@ -7,16 +7,16 @@ use response::actions::tasks;
 use response::run::{Answer, Asked, Effect, Input, Outcome, Run};
 use std::collections::{BTreeMap, VecDeque};
 
-/// Steps that are looked at: more than anybody reads.
+/// Maximum number of effects simulated, more than any reader needs.
 const STEPS: usize = 500;
 
 impl Responses {
-    /// Says what a playbook would do, and changes nothing.
+    /// Returns the actions that a playbook would take, without executing them.
     pub(super) async fn plan(&self, begin: Begin) -> Result<Plan, String> {
         Ok(self.rehearse(self.started(&begin, "plan").await?.1))
     }
 
-    /// Takes a run to its end without any effect.
+    /// Simulates a run to completion without side effects.
     pub(super) fn rehearse(&self, mut run: Run) -> Plan {
         let (site, mut now) = (self.site().unwrap_or_default(), self.needs.clock.wall());
         let policy = site.policy();
@@ -24,7 +24,7 @@ impl Responses {
         let mut effects = VecDeque::from(run.step(now, Input::Restarted));
         for _ in 0..STEPS {
             let Some(effect) = effects.pop_front() else {
-                // Nothing is left but to wait.
+                // Only a timer remains, so advance the clock.
                 let Some(at) = wake.take() else { break };
                 now = at;
                 effects.extend(run.step(now, Input::Woken));

@@ -1,18 +1,18 @@
-//! Which playbook to run for a finding, and why.
+//! Proposes playbooks for a finding, with a rationale for each.
 
 use super::Responses;
 use super::message::{Begin, Plan, Proposal};
 use cluster::replication::Record;
 use response::choice::{Candidate, Case, Criticality, weigh};
 
-/// Proposals whose plan is shown, too: the best and what could be done in its place.
+/// Number of proposals that include a plan: the best one and its closest alternatives.
 const PLANNED: usize = 3;
 
 impl Responses {
-    /// The case that a finding is.
+    /// Returns the response case for a finding.
     pub(super) fn case(&self, record: &Record) -> Case {
         let config = self.config().unwrap_or_default();
-        // What an attacker reaches for counts as much as where the attack comes from.
+        // The criticality of the targets counts as much as that of the finding's entity.
         let entity = record.entity.to_string();
         let all = record.targets.iter().map(|target| &**target).chain([&*entity]);
         let criticality = all.map(|name| config.criticality_of(name)).max();
@@ -21,7 +21,7 @@ impl Responses {
         Case { class: record.class, criticality, region }
     }
 
-    /// All active playbooks for a finding, the best first, then those that cannot be chosen.
+    /// Ranks the active playbooks for a finding, best first and ineligible ones last.
     pub(super) async fn propose(&self, finding: &str) -> Result<Vec<Proposal>, String> {
         let (record, now) = (self.finding(finding).await?, self.needs.clock.wall());
         let (case, playbooks) = (self.case(&record), self.playbooks().await);

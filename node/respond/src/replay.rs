@@ -1,5 +1,5 @@
-//! A playbook on past findings, without effect: which it would have met under today's policy, and
-//! what it would have done.
+//! Simulates a playbook on past findings, reporting the matches and their planned actions under the
+//! current policy.
 
 use super::Responses;
 use super::message::{Begin, Met, Plan, Replay, Replayed};
@@ -11,10 +11,11 @@ use std::sync::Arc;
 use text::time;
 use threat::Classification;
 
-/// Days that are looked back, if nobody says.
+/// Default replay period in days.
 const DAYS: u32 = 30;
 
-/// Findings whose plans are told: all are counted, and these fit into one answer.
+/// Maximum number of findings reported with a plan, so that the result fits into one response. All
+/// findings are counted.
 const TOLD: usize = 200;
 
 impl Responses {

@@ -1,4 +1,4 @@
-//! From a playbook and a finding to a run that has not done anything yet.
+//! Creates a run from a playbook and a finding.
 
 use super::Responses;
 use super::automatic::BY;
@@ -19,10 +19,10 @@ use std::net::IpAddr;
 use threat::entity::Entity;
 use threat::{ThreatId, Timestamp};
 
-/// Digits of a finding that have to be given.
+/// Minimum length of a finding ID prefix.
 const SHORTEST: usize = 6;
 
-/// What is said before a site has said what responses act with.
+/// The error returned until the site has configured responses.
 pub const NOT_SET_UP: &str = "nothing may respond yet: `watchfire respond setup --example` prints \
                               a configuration to begin with";
 
@@ -39,7 +39,7 @@ const fn max_unfinished(is_automatic: bool, awaits_person: bool) -> usize {
 }
 
 impl Responses {
-    /// Runs a playbook; gives the run's id.
+    /// Starts a playbook and returns the run ID.
     pub(super) async fn begin(&self, begin: Begin, by: &str) -> Result<String, String> {
         let (about, run) = self.started(&begin, by).await?;
         let id = run.id().to_owned();
@@ -47,7 +47,7 @@ impl Responses {
         let awaits_person = begin.approval || !self.questions(&kept).is_empty();
         self.check_room(&id, by == BY, awaits_person)?;
         match self.save(None, &kept).await {
-            // Somebody began it a moment ago.
+            // A conflict means that the same run was just started elsewhere.
             Ok(_) | Err(Error::Overtaken) => Ok(id),
             Err(Error::Refused(reason)) => Err(reason),
             Err(Error::NoAnswer(reason)) => Err(rpc::Error::outcome_unknown(reason).to_string()),
@@ -75,7 +75,7 @@ impl Responses {
         }
     }
 
-    /// A run as it begins. What it asks for is done once it is agreed on.
+    /// Builds a new run without storing it. Its effects are performed only after it is committed.
     pub(super) async fn started(&self, begin: &Begin, by: &str) -> Result<(About, Run), String> {
         self.config().ok_or(NOT_SET_UP)?;
         let is_id = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
@@ -102,7 +102,7 @@ impl Responses {
         Ok((about, run))
     }
 
-    /// The machine of a playbook that may call `others`.
+    /// Creates the state machine for `playbook`, which may call `others`.
     pub(super) fn start(
         &self,
         playbook: &Playbook,
@@ -131,7 +131,7 @@ impl Responses {
         Ok(Run::start(self.needs.clock.wall(), start).map_err(|error| error.to_string())?.0)
     }
 
-    /// A finding by its id, or by the beginning of it that lists show.
+    /// Finds a finding by its ID, or by a unique prefix as shown in lists.
     pub(super) async fn finding(&self, id: &str) -> Result<Record, String> {
         if let Some(record) = id.parse().ok().and_then(|id: ThreatId| self.needs.threats.get(id)) {
             return Ok(record);
@@ -151,7 +151,7 @@ impl Responses {
     }
 }
 
-/// The active playbook of a name.
+/// Returns the active playbook called `name`.
 pub fn named<'a>(playbooks: &'a [Active], name: &str) -> Result<&'a Active, String> {
     playbooks.iter().find(|one| *one.name == *name).ok_or_else(|| {
         let all: Vec<&str> = playbooks.iter().map(|one| &*one.name).collect();
@@ -160,12 +160,13 @@ pub fn named<'a>(playbooks: &'a [Active], name: &str) -> Result<&'a Active, Stri
     })
 }
 
-/// Versions of a playbook are told apart by when they were made.
+/// Returns whether the version string `text` denotes `at`. Playbook versions are identified by
+/// modification time.
 fn is_time(text: &str, at: Timestamp) -> bool {
     text.parse::<jiff::Timestamp>().is_ok_and(|time| time.as_millisecond() == at.millis())
 }
 
-/// What a finding gives the variables of a playbook.
+/// Returns the playbook variables derived from a finding.
 fn given(record: &Record) -> BTreeMap<String, String> {
     let entity = record.entity.to_string();
     let mut values = BTreeMap::from([

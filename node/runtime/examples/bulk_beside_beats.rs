@@ -1,6 +1,8 @@
-//! Whether a large blob on its way delays heartbeats: small messages on the lane of consensus, one
-//! every 50 ms, alone and while a blob moves in pieces on the lane for blobs between the same two
-//! ends. Real TCP and TLS; one process holds both ends, so they share its processors.
+//! Measures whether a large blob transfer delays heartbeats.
+//!
+//! Sends a small message on the Raft lane every 50 ms, first alone and then while a blob moves in
+//! chunks on the bulk lane between the same two peers. Uses real TCP and TLS. Both peers run in one
+//! process, so they share its CPUs.
 //!
 //! ```text
 //! cargo run --release -p node --example bulk_beside_beats -- [MEGABYTES]
@@ -13,13 +15,13 @@ use std::error::Error;
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime};
 
-/// Bytes of a piece, as nodes fetch bundles.
+/// The chunk size that nodes use to fetch bundles.
 const PIECE: usize = 1 << 20;
 
-/// Time between two heartbeats, as on a LAN.
+/// The heartbeat interval on a LAN.
 const BEAT: Duration = Duration::from_millis(50);
 
-/// Gives a piece for what is asked on the lane for blobs, and an empty answer else.
+/// Replies with a chunk on the bulk lane and with an empty message on all other lanes.
 struct Holder(Vec<u8>);
 
 impl Answer for Holder {
@@ -37,8 +39,8 @@ fn fabric(authority: &authority::Made, name: &str) -> Result<Fabric, Box<dyn Err
     Ok(Fabric::new(shown, Arc::new(Tcp), None, 1))
 }
 
-/// Beats until `over`: the round trips in milliseconds, sorted, and the longest time between two
-/// answers.
+/// Sends heartbeats until `is_done` returns true. Returns the sorted round-trip times and the
+/// longest gap between two replies, in milliseconds.
 async fn beat(fabric: &Fabric, to: &str, over: impl Fn() -> bool) -> (Vec<f64>, f64) {
     let mut times = Vec::new();
     let mut ticks = tokio::time::interval(BEAT);

@@ -1,5 +1,5 @@
-//! What it costs to hand events to another node: processor time of both sides, for each event of a
-//! log. One process holds both ends of a real connection with TLS.
+//! Measures the CPU time per event, on both sides, of forwarding events to another node. One
+//! process holds both ends of a real TLS connection.
 //!
 //! ```text
 //! cargo run --release -p node --example forwarding -- LOG [ROUNDS]
@@ -19,7 +19,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime};
 use threat::{EventBatch, SourceId};
 
-/// Reads parts as an owner does, and judges nothing.
+/// Decodes forwarded batches as their owner would, without scoring them.
 #[derive(Default)]
 struct Owner {
     events: AtomicU64,
@@ -62,7 +62,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
         let mut decoder = Decoder::new(SourceId(0), Options::default());
         let (mut cost, mut start) = (Cost::default(), 0);
         for chunk in log.chunks(CHUNK_BYTES) {
-            // As a node does it: a chunk is decoded, and at once what it gave is handed over.
+            // Like a node, decode one chunk and forward its batches immediately.
             decoder.push(chunk);
             let mut batches = Vec::new();
             while let Some(batch) = decoder.next_batch(false) {
@@ -78,7 +78,7 @@ async fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// What it took.
+/// Accumulated cost of one round.
 #[derive(Default)]
 struct Cost {
     events: usize,
@@ -124,11 +124,11 @@ impl fmt::Display for Cost {
     }
 }
 
-/// Processor time of all threads: what the scheduler counted, in nanoseconds. The usual clock of a
-/// process has ticks of ten milliseconds, as much as thousands of events take.
+/// Returns the CPU time of all threads from the scheduler's nanosecond statistics. The usual
+/// process clock ticks every 10 ms, which is the cost of thousands of events.
 fn processor_time() -> std::io::Result<Duration> {
-    // A thread that runs is counted at the next tick, or when it stops: what was done before must
-    // not be counted later.
+    // A running thread is only accounted at the next tick or when it blocks. Sleep so that earlier
+    // work is not attributed to the next interval.
     std::thread::sleep(Duration::from_micros(1));
     let mut all = Duration::ZERO;
     for thread in std::fs::read_dir("/proc/self/task")? {

@@ -1,13 +1,15 @@
-//! How long models take to all nodes of a running cluster, and poison to be taken back.
+//! Measures how long a model bundle takes to reach all nodes of a running cluster, and how long a
+//! poisoned bundle takes to be rolled back.
 //!
-//! `watchfire up --nodes 3 &`, `watchfire train good.log --output good.model`, then
-//! `cargo run --release -p node --example rollout_times -- watchfire-cluster/operator.toml
-//! good.model more.log`
+//! `watchfire up --nodes 3 &`, `watchfire train good.log --output good.model`, then `cargo run
+//! --release -p node --example rollout_times -- watchfire-cluster/operator.toml good.model
+//! more.log`
 //!
-//! It gives the first node of each region a share of all entities unless they have owners, brings
-//! the bundle to all nodes, and prints the time from the answer to `ActivateBundle` until each node
-//! uses it. Then it makes the bundle's calibration take every score for a threat, lets one region
-//! use that, sends the log, and prints the time from the first byte until all nodes have gone back.
+//! The program assigns a share of the entities to the first node of each region, unless they
+//! already have owners. It distributes the bundle and prints the time from the `ActivateBundle`
+//! reply until every node uses it. It then recalibrates the bundle so that every score looks
+//! malicious, makes it the canary in one region, sends the log, and prints the time from the first
+//! byte until all nodes have rolled back.
 
 #![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a program for measuring")]
 
@@ -28,7 +30,7 @@ use std::time::{Duration, Instant};
 
 const WITHIN: Duration = Duration::from_secs(10);
 
-/// Numbers of shards, which the control log gives.
+/// The number of shards in the control log.
 const SHARDS: u32 = 4_096;
 
 #[tokio::main]
@@ -92,7 +94,7 @@ async fn workloads(fabric: &Links, to: &str, status: &NodeStatus) {
         let shards = (0..SHARDS).filter(|s| s % owners.len() as u32 == workload).collect();
         let failover = regions[(workload as usize + 1) % regions.len()].as_str().into();
         let home = home.as_str().into();
-        // Refused where nodes own workloads already, which is as well.
+        // Rejected if nodes already own workloads, which is fine.
         propose(fabric, to, Command::DefineWorkload { workload, shards, home, failover }).await;
         let owner = Some(*owner);
         propose(fabric, to, Command::AssignWorkload { workload, owner, expected_epoch: 0 }).await;

@@ -1,4 +1,4 @@
-//! A node as a member of a cluster: from its configuration to a running [`Member`].
+//! Bootstraps a cluster node, from its configuration to a running [`Member`].
 
 mod agreed;
 mod detecting;
@@ -49,65 +49,60 @@ pub use regions::failure_detector::State as PeerState;
 pub use regions::orders::{Order, command as order_command};
 pub use regions::threats::Status;
 
-/// The number of a start of a restored node: one after all that were since the copy was made, since
-/// others refuse what comes from an earlier start than one that they know. No node starts once a
-/// second, so that the seconds of the clock are such a number, also when a copy is restored twice.
+/// Returns the incarnation number for a node restored from a copy. It must exceed every incarnation
+/// since the copy was made, because peers reject older ones. No node restarts once a second, so the
+/// Unix time qualifies, even if a copy is restored twice.
 fn restored_start(before: u64) -> u64 {
     let now = clock::now().duration_since(std::time::UNIX_EPOCH).unwrap_or_default();
     now.as_secs().max(before + 1)
 }
 
-/// Why a node did not start.
+/// A failure to start a node.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A file.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// The certificate is of somebody else.
+    /// The certificate belongs to another identity.
     #[error("the certificate is of {found}, the configuration of {expected}")]
     OtherCertificate {
-        /// Who the certificate is of.
         found: String,
-        /// Who the node is.
         expected: String,
     },
-    /// It cannot listen.
+    /// The listen address cannot be bound.
     #[error("{address}: {error}")]
     Listen {
-        /// Where.
         address: String,
-        /// Why not.
         error: std::io::Error,
     },
-    /// A new node that knows nobody.
+    /// A new node has no seeds.
     #[error(
         "{0} is new and knows no other node. If its cluster exists, name some of the other nodes \
          in `seeds`; to found a new cluster, start it once with --found"
     )]
     Alone(String),
-    /// A node that may found a cluster knows one.
+    /// `--found` was given, but a seed already belongs to a cluster.
     #[error(
         "{seed} belongs to a cluster already ({what}): --found would make a second one beside it. \
          Start {name} without --found, and it joins. If it was a member and lost its disk, \
          remove it first (`watchfire cluster remove {name}`)"
     )]
     Founded {
-        /// Who does not found.
+        /// This node's name.
         name: String,
-        /// Where the other node is.
+        /// The seed's address.
         seed: String,
-        /// By what that is known.
+        /// The evidence of the existing cluster.
         what: String,
     },
-    /// A new node reaches nobody.
+    /// A new node cannot reach any seed.
     #[error("{0}. Is this the first node of a new cluster? Then start it once with --found")]
     Nobody(member::Error),
-    /// A cluster is founded once.
+    /// `--found` was given to a node that has started before.
     #[error("{0} was started before: --found is for the first start of a new cluster")]
     FoundedAlready(String),
-    /// The files of consensus are not what was written.
+    /// The Raft files are corrupt.
     #[error(
         "raft.redb, raft.journal or state.redb in {folder} is corrupt ({what}): what this node \
          promised is lost, and it must not come back as the same. Remove it from another node \
@@ -116,14 +111,13 @@ pub enum Error {
         folder = .folder.display()
     )]
     Promises {
-        /// The node's folder.
+        /// The node's data directory.
         folder: PathBuf,
-        /// Its name.
         name: String,
-        /// What is wrong with which of them.
+        /// The affected file and the corruption found.
         what: String,
     },
-    /// What detection keeps is not what was written.
+    /// The event store is corrupt.
     #[error(
         "{path} is corrupt ({what}), and this node does not start with it. Move it away and start \
          the node again: it goes on with an empty one. Verdicts that were acknowledged as `local` \
@@ -131,43 +125,36 @@ pub enum Error {
         path = .path.display()
     )]
     Events {
-        /// The file.
         path: PathBuf,
-        /// What is wrong with it.
         what: String,
     },
-    /// The store.
     #[error(transparent)]
     Store(#[from] store::Error),
-    /// The threats.
+    /// The replicated finding store failed.
     #[error(transparent)]
     Threats(#[from] replication::Error),
-    /// The cluster.
     #[error(transparent)]
     Member(#[from] member::Error),
-    /// Where findings are told.
+    /// The findings output file cannot be opened.
     #[error("{path}: {error}", path = .path.display())]
     Output {
-        /// Where.
         path: PathBuf,
-        /// Why not.
         error: std::io::Error,
     },
 }
 
-/// How a node starts.
+/// The way a node starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum How {
-    /// As the member that it is, or by its seeds.
+    /// Resumes its membership, or joins through its seeds.
     Joins,
-    /// As the first of a new cluster.
+    /// Bootstraps a new cluster.
     Founds,
-    /// As the member that it is by a copy of its folder, although voters are lost that may know
-    /// more than the copy.
+    /// Resumes from a copy of its directory, accepting that lost voters may have had newer state.
     Restored,
 }
 
-/// A round trip to other regions that is played.
+/// Simulated latency to other regions.
 struct Wan {
     own: String,
     one_way: Duration,
@@ -179,27 +166,24 @@ impl Delay for Wan {
     }
 }
 
-/// A node that runs: its part in the cluster, and the way of events through it.
+/// A started cluster node. Its services only handle requests once [`prepare_pipeline`] has run.
 pub struct Running {
-    /// Its part in the cluster.
+    /// The node's cluster membership.
     pub member: Member,
-    /// Threats, examples, models and the ledger of verdicts.
+    /// Stores findings, examples, models and the verdict ledger.
     pub events: Arc<Store>,
-    /// Answers for events; waits for [`detect`].
     pub data: Arc<DataPath>,
-    /// Takes the records that senders push.
+    /// Accepts pushed records.
     pub gateway: Arc<Gateway>,
-    /// Answers for bundles and playbooks; waits for [`detect`].
+    /// Serves bundles and playbooks.
     pub models: Arc<Rollout>,
-    /// Answers for actors; waits for [`detect`].
+    /// Serves actor commands.
     pub steward: Arc<Steward>,
-    /// Answers people and programs; waits for [`detect`].
+    /// The HTTP API.
     pub api: Arc<Api>,
-    /// The way to other nodes.
     pub fabric: Arc<Fabric>,
-    /// Where spans go.
     pub traces: Traces,
-    /// Tells what changes of findings.
+    /// Broadcasts changes to findings.
     pub changed: Changed,
     /// Collects losses, warnings and metrics.
     pub monitor: Arc<Monitor>,
@@ -208,18 +192,17 @@ pub struct Running {
 }
 
 impl Running {
-    /// Waits until the node is a member that takes part in full, and notes that its folder is its
-    /// own if it was a copy.
+    /// Waits until the node is a full member, and then clears its directory's copy flag.
     ///
     /// # Errors
-    /// [`Error::Files`].
+    /// Fails if the identity file cannot be written.
     pub async fn ready(&self, config: &NodeConfig) -> Result<(), Error> {
         self.member.admitted().await;
         Ok(cluster_files::is(config, &self.who, false)?)
     }
 }
 
-/// The certificate of a node, which has to be its own.
+/// Loads the node's credentials and checks that they match its configured identity.
 fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     let credentials = cluster_files::node_credentials(config)?;
     let expected = format!("spiffe://{}/node/{}/{}", config.cluster, config.region, config.name);
@@ -230,11 +213,11 @@ fn credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     Ok(credentials)
 }
 
-/// Starts a node, which takes part once it [`detect`]s. `fatal` ends the process when its disk
-/// fails.
+/// Starts a node. It participates once the future from [`prepare_pipeline`] is polled. `fatal`
+/// terminates the process if the disk fails.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails if the node's files or credentials are invalid, or it cannot listen, join or bootstrap.
 pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Result<Running, Error>> {
     Box::pin(async move {
         let founds = how == How::Founds;
@@ -247,11 +230,12 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             Some(advertised) => advertised.clone(),
             None => door.address().map_err(listen)?.to_string(),
         };
-        // The files are locked from here on: two processes cannot be one node.
+        // The files are locked from here on, so two processes cannot run as one node.
         files::folder(&config.data)?;
         let (storage, threats) = open(config, fatal)?;
         let storage = mark_restored(storage, how, known.as_ref());
-        // Before the node votes: it may take a while, in which one that leads would do nothing.
+        // Opening can be slow. Do it before the node can be elected, so that it never leads while
+        // idle.
         let events = detecting::events(config)?;
         let fabric = links(config, credentials);
         let who = begin(config, how, known, (&door, &address), &fabric).await?;
@@ -273,7 +257,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
             storage,
             threats,
             wall: Arc::new(clock::wall),
-            // It was checked when the configuration was read.
+            // Validated when the configuration was parsed.
             profile: config.profile().unwrap_or(cluster::consensus::Profile::LAN),
             seeds,
             data: data.clone(),
@@ -284,10 +268,10 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
         };
         let member = Member::start(me, parts, founds).await?;
         if founds {
-            // Not before the cluster is on disk: until then --found may be given again.
+            // Only once the cluster is on disk, so that `--found` can be retried until then.
             cluster_files::is(config, &who, false)?;
         }
-        // It was checked when the configuration was read.
+        // Validated when the configuration was parsed.
         let wanted = config.api.address(&config.listen).unwrap_or_default();
         let gateway = Arc::new(Gateway::new(&data));
         let shared = api_of(config, &member, &fabric, &gateway);
@@ -314,7 +298,7 @@ pub fn start(config: &NodeConfig, how: How, fatal: Fatal) -> BoxFuture<'_, Resul
     })
 }
 
-/// Refuses to found a cluster twice, or to join one without seeds.
+/// Refuses to bootstrap a cluster twice, or to join one without seeds.
 fn check_start(config: &NodeConfig, is_member: bool, founds: bool) -> Result<(), Error> {
     match (is_member, founds) {
         (true, true) => Err(Error::FoundedAlready(config.name.clone())),
@@ -339,7 +323,7 @@ fn traces(config: &NodeConfig, monitor: &Monitor) -> Traces {
     })
 }
 
-/// What the API of a node works with: the node itself, asked as by others.
+/// Builds the API's state. The API queries this node through the same requests as remote clients.
 fn api_of(
     config: &NodeConfig,
     member: &Member,
@@ -356,7 +340,8 @@ fn api_of(
     shared
 }
 
-/// Who the node is from this start on, which is noted unless it has a cluster to found first.
+/// Determines the node's identity for this incarnation and stores it, unless the node has yet to
+/// bootstrap the cluster.
 async fn begin(
     config: &NodeConfig,
     how: How,
@@ -368,7 +353,7 @@ async fn begin(
     let (mut who, is_copy) = match known {
         Some((who, is_copy)) => (who, is_copy || how == How::Restored),
         None => {
-            // Nodes that start together ask each other, too: none may hold the others up.
+            // Nodes that start together probe each other, so none may leave the others waiting.
             let id = tokio::select! {
                 id = founding::first_id(config, address, founds, fabric) => id?,
                 never = door.turn_away() => match never {},
@@ -385,7 +370,7 @@ async fn begin(
     Ok(who)
 }
 
-/// The way to other nodes, as slow as is wanted.
+/// Builds the transport, with simulated WAN latency if configured.
 fn links(config: &NodeConfig, credentials: Credentials) -> Arc<Fabric> {
     let wan: Option<Arc<dyn Delay>> = (config.wan_ms > 0).then(|| {
         let wan = Wan { own: config.region.clone(), one_way: config.one_way() };
@@ -394,14 +379,14 @@ fn links(config: &NodeConfig, credentials: Credentials) -> Arc<Fabric> {
     Arc::new(Fabric::new(credentials, Arc::new(Tcp), wan, entropy::random()))
 }
 
-/// Opens what the node must not forget, and the threats that it knows.
+/// Opens the Raft storage and the replicated finding store.
 fn open(config: &NodeConfig, fatal: Fatal) -> Result<(Storage, replication::Storage), Error> {
     let storage = Storage::open(&config.data, fatal.clone()).map_err(|e| promises(config, e))?;
     let threats = replication::Storage::open(&config.data, &config.cluster, fatal)?;
     Ok((storage.limited_to(config.feature_level), threats.retaining(config.retention())))
 }
 
-/// Says what to do about files of consensus that are corrupt.
+/// Adds recovery advice to a corruption error of the Raft files.
 fn promises(config: &NodeConfig, error: store::Error) -> Error {
     match error {
         store::Error::Corrupt { what } => {
@@ -412,10 +397,11 @@ fn promises(config: &NodeConfig, error: store::Error) -> Error {
     }
 }
 
-/// Reads the certificates anew: new connections show and believe these.
+/// Reloads the certificates for new connections.
 ///
 /// # Errors
-/// [`Error::Files`], [`Error::OtherCertificate`]; the node then goes on with those it has.
+/// Fails if they are unreadable or belong to another identity. The node then keeps its current
+/// ones.
 pub fn reload(config: &NodeConfig, member: &Member) -> Result<(), Error> {
     member.rotate(credentials(config)?);
     Ok(())

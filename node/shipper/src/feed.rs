@@ -1,4 +1,4 @@
-//! A place that is read, and the log that is sent of it now.
+//! One input of the log shipper, and the log currently being sent from it.
 
 use super::{Done, Error, With};
 use crate::adapters::sent::{Standing, is_growing};
@@ -13,24 +13,24 @@ use std::time::Duration;
 use tokio::task::{JoinHandle, spawn_blocking};
 use tokio::time::timeout;
 
-/// Said of a log that ends within a line that may still grow.
+/// The error for a log that ends in a partial line that may still grow.
 const HALF: &str = "the last line is incomplete: send again once it is complete, or after a minute";
 
-/// How its bytes are had.
+/// The way an input is read.
 enum Reader {
-    /// To the end.
+    /// Reads to the end.
     Once(ByteSource, Place),
-    /// For ever: one file after the other, as the log is rotated.
+    /// Follows the log across rotations indefinitely.
     Follow(Box<Follower>, PathBuf),
 }
 
-/// What an attempt to read on found.
+/// The result of one read.
 enum Found {
     Bytes(Vec<u8>),
-    /// Nothing now, and why if that is unusual.
+    /// No data is available yet, with an optional warning.
     Nothing(Option<String>),
-    /// The end of the log, whose last line is whole or may still grow; what is unusual about it,
-    /// and whether it cannot be read on.
+    /// The end of the log. `whole` is false if the last line may still grow, and `broken` is set
+    /// after a read error.
     End {
         whole: bool,
         why: Option<String>,
@@ -71,9 +71,9 @@ impl Reader {
 struct Current {
     log: Log,
     standing: Standing,
-    /// What the cluster had of it.
+    /// The cluster's ledger summary before this run.
     before: Judged,
-    /// Where it began now, and how many events were before that.
+    /// The offset at which this run started. `earlier` counts the events before it.
     from: u64,
     earlier: u64,
     segment: Option<Arc<Segment>>,
@@ -95,7 +95,7 @@ impl Current {
         let earlier = sent.counts.events;
         let log = Log::new(standing.source.clone(), &with.settings.options, sent);
         let mut current = Self { log, standing, before, from, earlier, segment };
-        // Whoever is interrupted finds it under this name again.
+        // Save immediately, so that an interrupted run resumes under the same source name.
         current.note(with)?;
         Ok(current)
     }
@@ -111,21 +111,21 @@ impl Current {
     }
 }
 
-/// A place that is read.
+/// An open input.
 pub(super) struct Feed {
     pub done: Done,
     reader: Option<Reader>,
-    /// A read that takes its time, as of a pipe that says nothing.
+    /// A read that is still blocked, for example on an idle pipe.
     reading: Option<JoinHandle<(Found, Reader)>>,
     current: Option<Current>,
-    /// No other log comes after the present one.
+    /// Whether the current log is the last.
     over: bool,
-    /// Until when it is left alone, since it had nothing.
+    /// The time before which the input is not polled again.
     pub rests_until: Duration,
-    /// When it was noted how far it is, and whether it went on since.
+    /// The time of the last position save. `dirty` is set if the position has advanced since.
     pub noted: Duration,
     pub moved: bool,
-    /// What is unusual about it, which was told.
+    /// The last warning, to avoid repeating it.
     told: Option<String>,
 }
 
@@ -144,7 +144,7 @@ impl Feed {
         }
     }
 
-    /// Follows a log, from where it was acknowledged.
+    /// Follows a log from its acknowledged position.
     pub fn follow(with: &With, path: PathBuf) -> Result<Self, Error> {
         let follower = match with.notes.followed(&path) {
             Some(at) => Follower::resume(&path, &at)?,
@@ -154,8 +154,8 @@ impl Feed {
         Ok(Self::new(&place, Reader::Follow(Box::new(follower), path)))
     }
 
-    /// Reads a place to its end, from where it was acknowledged. `None` while the same log is sent
-    /// from elsewhere: this may be a copy of it, or turn out to be another.
+    /// Opens an input for reading from its acknowledged position to its end. Returns `None` while a
+    /// log with the same source name is open: this one may be a copy or a different log.
     pub async fn once(
         with: &mut With,
         place: &Place,
@@ -164,7 +164,7 @@ impl Feed {
         let name = with.settings.name.clone();
         let name = name.as_deref();
         let (from, most) = (place.clone(), name.map_or(0, |name| with.notes.head_bytes(name)));
-        // It may be a while until a pipe says enough.
+        // A pipe may block until it has enough data.
         let mut input = aside(move || {
             let mut input = ByteSource::open(&from)?;
             input.peek(most)?;
@@ -199,22 +199,22 @@ impl Feed {
         Ok(Some(feed))
     }
 
-    /// The name as a source of what is sent now.
+    /// Returns the source name of the current log.
     pub fn source(&self) -> Option<&str> {
         self.current.as_ref().map(|current| &*current.log.source)
     }
 
-    /// What is sent now.
+    /// Returns the current log.
     pub fn log(&mut self) -> Option<&mut Log> {
         self.current.as_mut().map(|current| &mut current.log)
     }
 
-    /// Nothing more comes of it.
+    /// Returns whether the input is exhausted and its last log is finished.
     pub const fn is_over(&self) -> bool {
         self.over && self.current.is_none()
     }
 
-    /// Reads on until there is enough to send, or nothing for now.
+    /// Reads until there is enough to send or no more data is available.
     pub async fn fill(&mut self, with: &mut With) -> Result<(), Error> {
         while !self.over && self.current.as_ref().is_none_or(|current| current.log.wants_more()) {
             let Some((found, reader)) = self.read().await? else {
@@ -256,7 +256,8 @@ impl Feed {
         Ok(())
     }
 
-    /// Reads once; `None` when that takes so long that what is there should be sent first.
+    /// Reads once. Returns `None` if the read is so slow that buffered records should be sent
+    /// first.
     async fn read(&mut self) -> Result<Option<(Found, Reader)>, Error> {
         let mut reading = match (self.reading.take(), self.reader.take()) {
             (Some(reading), _) => reading,
@@ -272,12 +273,12 @@ impl Feed {
         }
     }
 
-    /// A followed log goes on in another file, of which these are the first bytes that came.
+    /// Starts sending a new file of a followed log. `bytes` are the first bytes read from it.
     async fn begin_segment(&mut self, with: &mut With, bytes: &[u8]) -> Result<(), Error> {
         let Some(Reader::Follow(follower, path)) = &mut self.reader else { return Ok(()) };
         let Some(segment) = follower.segment() else { return Ok(()) };
         let start = follower.offset() - bytes.len() as u64;
-        // Should it fail, or be known farther than here, it is read from there.
+        // Reading resumes here after a failure, or if the saved position differs.
         let mut from = start;
         let begun = async {
             let file = segment.file().unwrap_or_else(|| path.clone());
@@ -303,13 +304,13 @@ impl Feed {
         }
     }
 
-    /// Leaves it alone for a while after an error.
+    /// Reports an error and backs off.
     pub fn rest(&mut self, with: &With, error: &Error) {
         self.tell(with, Some(error.to_string()));
         self.rests_until = with.now() + POLL_INTERVAL;
     }
 
-    /// Says once what is unusual.
+    /// Reports a warning unless it repeats the previous one.
     fn tell(&mut self, with: &With, why: Option<String>) {
         if let Some(why) = &why
             && self.told.as_ref() != Some(why)
@@ -319,13 +320,13 @@ impl Feed {
         self.told = why;
     }
 
-    /// Notes how far it is acknowledged.
+    /// Saves the acknowledged position.
     pub fn note(&mut self, with: &mut With) -> Result<(), Error> {
         (self.noted, self.moved) = (with.now(), false);
         self.current.as_mut().map_or(Ok(()), |current| current.note(with))
     }
 
-    /// Counts what was sent of the present log, and is done with it.
+    /// Adds the current log to the outcome and closes it.
     pub async fn finish(&mut self, with: &mut With) -> Result<(), Error> {
         self.note(with)?;
         let Some(current) = self.current.take() else { return Ok(()) };
@@ -336,7 +337,7 @@ impl Feed {
         let now = log.sent.counts.events.saturating_sub(earlier);
         if before.end > from {
             let after = with.ask(&log.source).await;
-            // Who is silent now may have judged some.
+            // The difference is unreliable if fewer nodes responded than before.
             if after.nodes >= before.nodes {
                 let judged = after.events.saturating_sub(before.events);
                 self.done.left_out += now.saturating_sub(judged);
@@ -347,7 +348,7 @@ impl Feed {
     }
 }
 
-/// Does what may block on a thread of its own.
+/// Runs `work` on the blocking thread pool.
 async fn aside<T: Send + 'static>(
     work: impl FnOnce() -> Result<T, Error> + Send + 'static,
 ) -> Result<T, Error> {

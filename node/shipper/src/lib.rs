@@ -1,5 +1,5 @@
-//! Feeds logs into a cluster: files to their ends, or as they grow, several of them merged by time.
-//! What was acknowledged is noted, so that it goes on there after any interruption.
+//! The log shipper. It sends files to a cluster, to their end or as they grow, and merges them by
+//! time. Acknowledged positions are saved, so that shipping resumes after any interruption.
 
 pub mod adapters;
 mod feed;
@@ -26,111 +26,108 @@ use threat::IntakeCounts;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-/// How often it is noted how far one of the logs is. After a kill what came since is sent again,
-/// and left out by the cluster.
+/// The interval between position saves, one log at a time. After a crash, later records are resent
+/// and the cluster deduplicates them.
 const NOTE_EVERY: Duration = Duration::from_millis(200);
 
-/// Pause before nodes are looked for again.
+/// The delay between attempts to discover nodes.
 const LOOK_AGAIN: Duration = Duration::from_millis(500);
 
-/// Why a log is not fed, or none.
+/// A failure to ship one or all logs.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The cluster cannot be asked.
+    /// The cluster cannot be queried.
     #[error(transparent)]
     Cluster(#[from] admin::Error),
-    /// It takes nothing more.
+    /// The cluster stopped accepting records.
     #[error(transparent)]
     Sending(#[from] client::Error),
-    /// What is noted of logs cannot be read or written.
+    /// Saved positions cannot be read or written.
     #[error(transparent)]
     Notes(#[from] sent::Error),
-    /// It cannot be read.
+    /// The log cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
-    /// It cannot be followed.
+    /// The log cannot be followed.
     #[error(transparent)]
     Follow(#[from] follow::Error),
     /// Reading panicked.
     #[error("reading panicked")]
     Panicked,
-    /// A pipe has no name.
+    /// A pipe was given no source name.
     #[error("a pipe needs a name: give it one with --source")]
     Nameless,
-    /// A name that others have sent something under.
+    /// The source name is already in use, and there is no saved position for it.
     #[error(
         "the cluster has judged {events} events of a source {name}, and nothing here tells whether \
          they are of this log: if they are, add --again, which counts none of them twice; if not, \
          choose another --source"
     )]
     Unknown {
-        /// The name.
         name: String,
-        /// What is known of it.
+        /// The number of events that the cluster has analyzed under that name.
         events: u64,
     },
-    /// Another log than the one that it seemed to be.
+    /// The log starts like a previously sent one but then differs.
     #[error(
         "it begins like the log that was sent as {name}, but is another before byte {offset}, \
          where that one stands: choose another --source for it"
     )]
     Differs {
-        /// The name.
         name: String,
-        /// Where that log stands.
+        /// The saved position of the previously sent log.
         offset: u64,
     },
 }
 
-/// How logs are fed.
+/// The configuration of a [`LogShipper`].
 pub struct Settings {
     /// Preferred node, by name or address.
     pub to: Option<String>,
-    /// What acknowledgements promise.
     pub durability: Durability,
-    /// How to read logs.
     pub options: Options,
-    /// Name of the source; otherwise each log gets one of its own.
+    /// The source name. By default each log gets its own.
     pub name: Option<String>,
-    /// Sends from the beginning what was acknowledged already.
+    /// Whether to resend from the beginning, including acknowledged records.
     pub again: bool,
-    /// Goes on as logs grow and are rotated, until it is stopped.
+    /// Whether to follow the logs across growth and rotation until stopped.
     pub follow: bool,
-    /// Sends one log after the other, and merges none.
+    /// Whether to send the logs sequentially instead of merging them.
     pub one_by_one: bool,
-    /// How long nothing may be acknowledged before it is given up; who follows only tells of it.
+    /// The longest time without an acknowledgement. Exceeding it is an error, or only a warning
+    /// when following.
     pub patience: Duration,
-    /// Hears what is unusual.
+    /// Receives warnings.
     pub tell: Box<dyn Fn(&str) + Send + Sync>,
 }
 
-/// What became of a log.
+/// The outcome of shipping one log.
 #[derive(Clone, Debug, Default)]
 pub struct Done {
-    /// Its path, or `-`.
+    /// The path, or `-` for standard input.
     pub name: String,
-    /// Counts of all that is acknowledged of it.
+    /// The counts of all acknowledged records.
     pub counts: IntakeCounts,
-    /// Bytes that are acknowledged; of the last file of one that is followed.
+    /// The acknowledged bytes. For a followed log, those of its last file.
     pub offset: u64,
-    /// Events that were acknowledged before.
+    /// Events acknowledged in earlier runs.
     pub earlier: u64,
-    /// Events that were sent now, and left out because the cluster had judged them.
+    /// Events sent in this run that the cluster had already analyzed.
     pub left_out: u64,
-    /// Events that were sent now, by the node that answers for them.
+    /// Events sent in this run, by owning node.
     pub judged_by: BTreeMap<u64, u64>,
-    /// Some records that were set aside: line, reason, beginning.
+    /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// Requests that had to be repeated.
+    /// The number of retried requests.
     pub repeated: u64,
-    /// What its records without a typed body are.
+    /// The kinds of untyped records.
     pub kinds: Kinds,
-    /// Why it is not acknowledged to its end.
+    /// The reason the log was not fully acknowledged.
     pub error: Option<String>,
 }
 
 impl Done {
-    /// Events that were judged now.
+    /// Returns the number of events newly analyzed in this run.
     pub const fn judged(&self) -> u64 {
         self.counts.events.saturating_sub(self.earlier + self.left_out)
     }
@@ -151,18 +148,18 @@ impl Done {
     }
 }
 
-/// What can be seen of it while it goes on.
+/// A progress report from a [`LogShipper`].
 pub struct View<'a> {
-    /// Bytes that are acknowledged.
+    /// The acknowledged bytes.
     pub bytes: u64,
-    /// Why it waits.
+    /// The reason shipping is stalled.
     pub waits: Option<&'a str>,
 }
 
-/// What all logs need that are fed.
+/// The state shared by all feeds.
 struct With {
     cluster: Cluster,
-    /// Nodes that are asked what they have judged.
+    /// The nodes to query for ledger summaries.
     asked: Vec<String>,
     notes: Notes,
     settings: Settings,
@@ -178,7 +175,7 @@ impl With {
         self.cluster.entrances(self.settings.to.as_deref()).await
     }
 
-    /// Nodes that take logs. Waits for one that answers, as long as for an acknowledgement.
+    /// Discovers the ingest nodes, retrying until the acknowledgement timeout.
     async fn found(&self) -> Result<(Vec<String>, BTreeMap<u64, String>), Error> {
         let Settings { patience, follow, tell, .. } = &self.settings;
         let mut over = pin!(sleep(*patience));
@@ -202,8 +199,8 @@ impl With {
         self.cluster.judged(&mut self.asked, source).await
     }
 
-    /// What the cluster has of a log. A new one that says too little yet to be told from others
-    /// gets a name that the cluster does not know.
+    /// Returns the cluster's ledger summary for a log. A new log that is too short to be
+    /// distinguished from others is renamed to an unused source name.
     async fn judged(&mut self, standing: &mut Standing) -> Judged {
         loop {
             let judged = self.ask(&standing.source).await;
@@ -216,11 +213,11 @@ impl With {
     }
 }
 
-/// Feeds logs into a cluster.
+/// Ships logs to a cluster.
 pub struct Feeding {
     with: With,
     waiting: VecDeque<Place>,
-    /// Those that may be the same as one that is open.
+    /// Inputs that may be duplicates of an open one.
     alike: Vec<Place>,
     open: Vec<Feed>,
     done: Vec<Done>,
@@ -228,7 +225,7 @@ pub struct Feeding {
 }
 
 impl Feeding {
-    /// What feeds a cluster, by what was noted of it.
+    /// Creates a shipper that resumes from the saved `positions`.
     pub fn new(cluster: Cluster, notes: Notes, settings: Settings) -> Self {
         let (asked, clock) = (Vec::new(), SystemClock::start());
         Self {
@@ -241,11 +238,11 @@ impl Feeding {
         }
     }
 
-    /// Feeds these places until all are acknowledged to their ends, or `stop` says so. Returns what
-    /// became of each, and the names of nodes.
+    /// Ships `inputs` until all are fully acknowledged or `stop` is set. Returns each log's outcome
+    /// and the node names by ID.
     ///
     /// # Errors
-    /// When no node can be asked, or a position cannot be noted.
+    /// Fails if no node is reachable or a position cannot be saved.
     pub async fn run(
         mut self,
         places: Vec<Place>,
@@ -268,7 +265,7 @@ impl Feeding {
                 Ok(false) => break,
                 Err(Error::Sending(error)) if self.with.settings.follow => {
                     (self.with.settings.tell)(&error.to_string());
-                    // Members may have come and gone.
+                    // Membership may have changed.
                     let found = tokio::select! {
                         found = self.with.entrances() => found,
                         _ = stop.changed() => break,
@@ -314,7 +311,7 @@ impl Feeding {
         }
     }
 
-    /// Reads on, sends the next records of one log, and notes how far it is. False at the end.
+    /// Reads more input, sends the next records and saves a position. Returns `false` when done.
     async fn turn(
         &mut self,
         entrance: &mut Entrance<'_>,
@@ -353,7 +350,7 @@ impl Feeding {
             self.open[places[*place]].moved = true;
         }
         self.note()?;
-        // From behind, so that the places before stay.
+        // Remove in reverse order, so that the remaining indices stay valid.
         turn.refused.sort();
         for (place, reason) in turn.refused.into_iter().rev() {
             let feed = &mut self.open[places[place]];
@@ -367,7 +364,7 @@ impl Feeding {
         Ok(true)
     }
 
-    /// Opens places whose turn has come.
+    /// Opens waiting inputs, up to the concurrency limit.
     async fn open(&mut self) {
         let most = if self.with.settings.one_by_one { 1 } else { MERGED_INPUTS };
         while self.open.len() < most
@@ -385,7 +382,7 @@ impl Feeding {
         }
     }
 
-    /// Reads on where there is too little to send.
+    /// Refills the feeds that have too little to send.
     async fn fill(&mut self) -> Result<(), Error> {
         let now = self.with.now();
         for feed in self.open.iter_mut().filter(|feed| feed.rests_until <= now) {
@@ -397,7 +394,7 @@ impl Feeding {
         Ok(())
     }
 
-    /// Is done with logs that are acknowledged to their ends.
+    /// Closes the logs that are fully acknowledged.
     async fn close(&mut self) -> Result<(), Error> {
         let mut place = 0;
         while place < self.open.len() {
@@ -416,11 +413,11 @@ impl Feeding {
 
     fn leave(&mut self, place: usize) {
         self.done.push(self.open.remove(place).done);
-        // What seemed to be the same can be told now.
+        // Suspected duplicates can be identified now.
         self.waiting.extend(self.alike.drain(..));
     }
 
-    /// Notes how far that log is which waits for it the longest.
+    /// Saves the position that has gone unsaved the longest.
     fn note(&mut self) -> Result<(), Error> {
         let now = self.with.now();
         if now.saturating_sub(self.noted) < NOTE_EVERY {
@@ -436,7 +433,7 @@ impl Feeding {
         Ok(())
     }
 
-    /// No log is sent on, for one reason.
+    /// Fails all remaining logs with `reason`.
     fn give_up(&mut self, reason: &str) {
         for feed in &mut self.open {
             feed.done.error.get_or_insert_with(|| reason.to_owned());

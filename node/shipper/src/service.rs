@@ -1,4 +1,5 @@
-//! A node that follows logs by itself: it hands them to the cluster under its own certificate.
+//! The service that follows a node's configured logs and ships them to the cluster under the node's
+//! own certificate.
 
 use super::{Error, Feeding, Settings};
 use crate::adapters::sent::Notes;
@@ -19,33 +20,33 @@ use std::time::Duration;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-/// How long nothing may be acknowledged before the node's log says so.
+/// The time without an acknowledgement after which a warning is logged.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// How often it looks for logs that came since, and pause before it begins anew.
+/// The interval between scans for new logs, and the delay before a retry.
 const AGAIN: Duration = Duration::from_secs(10);
 
-/// What a node follows.
+/// The service that follows a node's logs.
 #[derive(Clone)]
 pub struct Followed {
-    /// The way to nodes.
     pub fabric: Arc<Fabric>,
-    /// Where this one listens: it is asked first.
+    /// This node's address, which is tried first.
     pub address: String,
-    /// The folder in which it notes how far logs are.
+    /// The directory of saved positions.
     pub notes: PathBuf,
-    /// Files and directories, each with the zone of timestamps that name none.
+    /// Files and directories, each with the time zone of timestamps that have none.
     pub paths: Vec<(PathBuf, Timezone)>,
-    /// Its name in metrics and warnings.
+    /// The source name in metrics and warnings.
     pub source: String,
-    /// Where logs that cannot be read are reported.
+    /// Receives read errors.
     pub stats: Arc<IngestStats>,
-    /// What is promised before a position is noted.
+    /// The durability required before a position is saved.
     pub durability: Durability,
 }
 
 impl Followed {
-    /// Follows them for as long as the node runs. Nothing that is wrong with a log ends it.
+    /// Returns a service that follows the logs for the life of the node. Errors in a log do not
+    /// stop it.
     pub fn service(self) -> Service {
         Service::new("logs", move |_| {
             let all = self.clone();
@@ -72,7 +73,7 @@ impl Followed {
         }
     }
 
-    /// Returns the existing logs of a time zone, and the reasons why others cannot be followed.
+    /// Returns the existing logs of a time zone, and the problems with any others.
     fn logs(&self, zone: &Timezone) -> (Vec<Place>, Vec<Problem>) {
         let paths = self.paths.iter().filter(|(_, of)| of == zone).map(|(path, _)| path.clone());
         let (found, _rotated) = followed(&paths.collect::<Vec<_>>());

@@ -1,4 +1,4 @@
-//! What a steward is asked and answers.
+//! The messages of the actor administration protocol.
 
 use cluster::rpc::{Error, Message};
 use flow::tree::Status;
@@ -6,133 +6,128 @@ use serde::{Deserialize, Serialize};
 use threat::codec;
 use utoipa::ToSchema;
 
-/// The format of the messages.
+/// The wire format version.
 const VERSION: u8 = 1;
 
-/// What a steward is asked.
+/// A request to a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum StewardRequest {
-    /// The actors of its own node.
+    /// Lists the receiving node's actors.
     Here {
-        /// With their states.
+        /// Whether to include each actor's state.
         states: bool,
     },
-    /// Those of all nodes, whose stewards it asks.
+    /// Lists the actors of all nodes. The receiver queries its peers.
     Everywhere {
-        /// Only those of the node of this name.
+        /// Limits the listing to the named node.
         node: Option<String>,
-        /// With their states.
+        /// Whether to include each actor's state.
         states: bool,
     },
-    /// What will hurt its own node.
+    /// Returns the receiving node's health warnings.
     Health,
-    /// Do something with an actor of its own node.
+    /// Sends a command to one of the receiving node's actors.
     Act {
-        /// Where it is.
         path: String,
-        /// What.
         act: Act,
     },
 }
 
-/// What can be done with an actor.
+/// A command for an actor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Act {
-    /// Hold messages for it back.
+    /// Stops delivering messages to the actor. They queue up and none is lost.
     Suspend,
-    /// Let them go.
+    /// Resumes delivery, starting with the queued messages.
     Resume,
-    /// End it, and have its supervisor start it again.
+    /// Kills the actor so that its supervisor restarts it. The message being handled is lost.
     Restart,
-    /// End it, and leave it so.
+    /// Stops the actor. Its supervisor does not restart it.
     Stop,
-    /// Have its supervisor start it again after that.
+    /// Makes the supervisor start a stopped actor.
     Start,
 }
 
-/// What a steward answers.
+/// A response from a node's actor administration.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum StewardResponse {
-    /// Actors, by node.
+    /// The actors, grouped by node.
     Actors(Vec<NodeActors>),
-    /// There are none to be had, for this reason.
+    /// The request was refused for this reason.
     Refused(String),
-    /// What will hurt its node.
+    /// The node's health warnings.
     Health(HealthView),
-    /// It is done.
+    /// The command was executed.
     Done,
 }
 
-/// What will hurt a node before long.
+/// A node's warnings about impending problems.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HealthView {
-    /// Seconds until its certificate ends; nothing if it does not.
+    /// The seconds until the node's certificate expires, or `None` if it does not expire.
     pub certificate_secs: Option<u64>,
-    /// Warnings, in words for a person.
+    /// Human-readable warnings.
     pub warnings: Vec<String>,
 }
 
 /// The actors of a node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct NodeActors {
-    /// Its name.
     pub node: String,
-    /// Its region.
     pub region: String,
-    /// Each before those that it supervises; or why they are not known.
+    /// The actors, each supervisor before its children, or the reason they are unavailable.
     pub actors: Result<Vec<ActorView>, String>,
 }
 
-/// An actor as its node sees it.
+/// The status of one actor.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ActorView {
-    /// Names from the root, joined by `/`.
+    /// The names from the root to the actor, joined by `/`.
     pub path: String,
-    /// Whether it is up.
     pub status: Status,
-    /// Times that it was started again.
+    /// The number of restarts.
     pub restarts: u64,
-    /// Its last failures, the last one first.
+    /// The most recent failures, newest first.
     pub failures: Vec<FailureView>,
-    /// What waits for it and what it did, where it takes messages or work from a queue.
+    /// Queue statistics, if the actor takes messages or work from a queue.
     pub mailbox: Option<Mailbox>,
-    /// What it says of itself, as JSON, if it was asked for.
+    /// The state that the actor reports, as JSON, if requested.
     pub state: Option<String>,
-    /// How old that is.
+    /// The age of `state`.
     pub state_age_ms: u64,
 }
 
 /// A failure of an actor.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FailureView {
-    /// How long ago.
+    /// The age of the failure in milliseconds.
     pub ms_ago: u64,
-    /// How it ended.
+    /// The exit reason.
     pub reason: String,
 }
 
-/// What waits for an actor, and what it did.
+/// Statistics of an actor's mailbox.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Mailbox {
-    /// Messages that wait or are being handled.
+    /// The number of messages queued or being handled.
     pub depth: u64,
-    /// The most there ever were.
+    /// The highest depth so far.
     pub most: u64,
-    /// Messages that were handled, ever.
+    /// The total number of messages handled.
     pub handled: u64,
-    /// Messages that were lost with the actor.
+    /// The number of messages lost when the actor failed.
     pub lost: u64,
-    /// Messages handled in a second, of late.
+    /// The recent rate of handled messages.
     pub per_second: f64,
-    /// Milliseconds from taking up a message to being done with it, on average and of late.
+    /// The recent mean time to handle one message, in milliseconds.
     pub handling_ms: f64,
 }
 
-/// The bytes of a message.
+/// Encodes a message.
 ///
 /// # Errors
-/// What is too long for one.
+/// Fails if the message is too large.
 pub fn encode<T: Serialize>(message: &T) -> Result<Vec<u8>, codec::Error> {
     codec::encode(VERSION, message)
 }
@@ -157,10 +152,11 @@ impl Message for StewardResponse {
     }
 }
 
-/// The actor that counts verdicts.
+/// The path suffix of the actor that counts verdicts.
 const COUNTS: &str = "/detection/threats";
 
-/// Events that a node has judged since it started, and those of them that are threats.
+/// Returns the number of events that a node has analyzed since it started, and how many were
+/// malicious.
 pub fn judged(node: &NodeActors) -> Option<(u64, u64)> {
     let actor = node.actors.as_ref().ok()?.iter().find(|actor| actor.path.ends_with(COUNTS))?;
     let state: serde_json::Value = serde_json::from_str(actor.state.as_deref()?).ok()?;

@@ -1,4 +1,4 @@
-//! A copy of a node's folder while it does not run, with what tells whether the copy is whole.
+//! Offline backup and restore of a node's data directory, with checksums.
 
 use crate::adapters::cluster_files::{self, Error, node_config};
 use crate::config::NodeConfig;
@@ -10,24 +10,22 @@ use std::io;
 use std::os::unix::fs::{MetadataExt as _, chown};
 use std::path::{Component, Path, PathBuf};
 
-/// What a backup says of itself.
+/// The manifest's file name.
 const ABOUT: &str = "backup.json";
 
-/// The folder of the node's files in a backup.
+/// The backup's subdirectory for the node's files.
 const DATA: &str = "data";
 
-/// The format of a backup.
+/// The backup format version.
 const FORMAT: u32 = 1;
 
-/// What is in a backup.
+/// The manifest of a backup.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct About {
     format: u32,
-    /// The cluster.
     pub cluster: String,
-    /// The node.
     pub node: String,
-    /// BLAKE3 of each file, by its path in the node's folder.
+    /// The BLAKE3 hash of each file, by its path in the data directory.
     pub files: BTreeMap<PathBuf, String>,
 }
 
@@ -40,7 +38,7 @@ fn content(path: &Path, reason: String) -> Error {
     files::Error::Content { path: path.to_owned(), reason }.into()
 }
 
-/// All files below a folder, by their paths in it.
+/// Lists all files under `dir` recursively, as relative paths.
 fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     let (mut found, mut folders) = (Vec::new(), vec![PathBuf::new()]);
     while let Some(inner) = folders.pop() {
@@ -65,7 +63,7 @@ fn files(folder: &Path) -> Result<Vec<PathBuf>, Error> {
     Ok(found)
 }
 
-/// Locks the databases of a folder as a node does that runs on it.
+/// Takes the same database locks as a running node.
 fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
     let databases = files.iter().filter(|f| f.extension().is_some_and(|e| e == "redb"));
     let lock = |file: &PathBuf| {
@@ -85,7 +83,7 @@ fn locked(data: &Path, files: &[PathBuf]) -> Result<Vec<File>, Error> {
     databases.map(lock).collect()
 }
 
-/// Copies a file to the disk.
+/// Copies a file and fsyncs it.
 fn copy(from: &Path, to: &Path) -> Result<(), Error> {
     folder(to.parent().unwrap_or(to))?;
     fs::copy(from, to).map_err(io_error(to))?;
@@ -99,7 +97,8 @@ fn hashed(path: &Path) -> Result<String, Error> {
     Ok(hasher.finalize().to_hex().to_string())
 }
 
-/// Gives what root has restored to the owner of the folder above: the user of the service.
+/// Transfers files restored by root to the owner of the parent directory, which is the service
+/// user.
 fn give(data: &Path) -> Result<(), Error> {
     let above = data.parent().filter(|p| !p.as_os_str().is_empty()).unwrap_or(Path::new("."));
     let owner = fs::metadata(above).map_err(io_error(above))?;
@@ -120,10 +119,11 @@ fn is_empty(folder: &Path) -> bool {
     fs::read_dir(folder).map_or(true, |mut entries| entries.next().is_none())
 }
 
-/// Copies the folder of the node of a configuration, which must not run, to a new folder.
+/// Copies a stopped node's data directory to a new directory.
 ///
 /// # Errors
-/// [`Error`]. What was copied until then is no backup: [`restore`] refuses it.
+/// Fails if the node is running, `to` is not empty or copying fails. [`restore`] rejects a partial
+/// backup.
 pub fn create(config: &Path, to: &Path) -> Result<About, Error> {
     let config = node_config(config)?;
     if !is_empty(to) {
@@ -143,15 +143,15 @@ pub fn create(config: &Path, to: &Path) -> Result<About, Error> {
     let about = About { format: FORMAT, cluster: config.cluster, node: config.name, files };
     let path = to.join(ABOUT);
     let bytes = serde_json::to_vec_pretty(&about).map_err(|e| content(&path, e.to_string()))?;
-    // Last: without it there is no backup.
+    // Write the manifest last: it marks the backup as complete.
     write(&path, &bytes, true)?;
     Ok(about)
 }
 
-/// Puts a backup in the place of the folder of the node of a configuration, which must be empty.
+/// Restores a backup into the node's data directory, which must be empty.
 ///
 /// # Errors
-/// [`Error`] when the backup is of another node, or not as it was made.
+/// Fails if the backup belongs to another node or is corrupt.
 pub fn restore(config: &Path, from: &Path) -> Result<About, Error> {
     let config = node_config(config)?;
     let path = from.join(ABOUT);

@@ -1,4 +1,4 @@
-//! What a node of a cluster has on disk: its configuration and credentials, and who it is.
+//! A cluster node's files: configuration, credentials and identity.
 
 use crate::config::{NodeConfig, OperatorConfig, Tls};
 use cluster::fabric::{Credentials, accepted, authority};
@@ -12,33 +12,32 @@ use std::os::unix::fs::{DirBuilderExt as _, MetadataExt as _, OpenOptionsExt as 
 use std::path::{Path, PathBuf};
 use std::time::SystemTime;
 
-/// The file that says who a node is.
+/// The file that holds the node's identity.
 const WHO: &str = "node.json";
 
-/// The files of consensus that must not be lost while a node is who it is: its votes and log, and
-/// what the log does not have any more.
+/// The Raft files that must survive as long as the node's identity: its votes and log, and the
+/// state that the log was compacted into.
 const PROMISES: [&str; 2] = ["raft.redb", "state.redb"];
 
-/// What is wrong with a file.
+/// A failure to read or write a node's files.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error(transparent)]
     File(#[from] files::Error),
-    /// A certificate that nobody believes any more.
+    /// The certificate has expired.
     #[error(
         "{path}: this certificate ended on {on}, and no node listens to it any more. Issue a new \
          one with `{command}`, where the authority's key is",
         path = .path.display()
     )]
     Ended {
-        /// Which file.
         path: PathBuf,
-        /// When, for people.
+        /// The formatted expiry time.
         on: String,
-        /// What issues a new one.
+        /// The command that issues a new certificate.
         command: String,
     },
-    /// A file of consensus is gone, and what the node promised with it.
+    /// A Raft file is missing, so the node may have forgotten its votes.
     #[error(
         "{path} says that this is node {id} ({name}), but {file} is not there: its consensus state \
          is lost, so it must not return as the same node. Remove it from another node (`watchfire \
@@ -46,21 +45,19 @@ pub enum Error {
         path = .path.display()
     )]
     Lost {
-        /// The file that says who it is.
+        /// The identity file.
         path: PathBuf,
-        /// Its id.
         id: u64,
-        /// Its name.
         name: String,
-        /// What is gone.
+        /// The missing file.
         file: &'static str,
     },
 }
 
-/// Reads a node's configuration. Paths in it are seen from its folder.
+/// Reads a node's configuration, resolving relative paths against its directory.
 ///
 /// # Errors
-/// [`Error::Io`], [`Error::Content`] with line and column.
+/// Returns [`Error::Io`], or [`Error::Content`] with the line and column.
 pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
     let content = |reason| files::Error::Content { path: path.to_owned(), reason };
     let config = NodeConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
@@ -92,7 +89,7 @@ pub fn node_config(path: &Path) -> Result<NodeConfig, Error> {
 /// Reads an operator's configuration.
 ///
 /// # Errors
-/// As [`node_config`].
+/// See [`node_config`].
 pub fn operator_config(path: &Path) -> Result<OperatorConfig, Error> {
     let content = |reason| files::Error::Content { path: path.to_owned(), reason };
     let mut config = OperatorConfig::parse(&read(path)?).map_err(|e| content(e.to_string()))?;
@@ -106,10 +103,10 @@ fn resolve(tls: &mut Tls, folder: &Path) {
     }
 }
 
-/// Reads certificates and the key.
+/// Reads the certificates and private key.
 ///
 /// # Errors
-/// [`Error::Io`], [`Error::Content`], [`Error::Ended`].
+/// Fails if a file is unreadable or invalid, or the certificate has expired.
 pub fn credentials(tls: &Tls) -> Result<Credentials, Error> {
     let (authorities, key) = (read(&tls.authorities)?, read(&tls.key)?);
     let (path, certificate) = (tls.certificate.clone(), read(&tls.certificate)?);
@@ -124,10 +121,10 @@ pub fn credentials(tls: &Tls) -> Result<Credentials, Error> {
     Ok(credentials)
 }
 
-/// The certificate and the key that a node got by itself, in the folder of its data.
+/// The file in the data directory that holds the automatically renewed certificate and key.
 pub const RENEWED: &str = "renewed.pem";
 
-/// What a node got by itself, if the others accept it.
+/// Returns the renewed credentials, if peers would accept them.
 pub fn renewed_credentials(config: &NodeConfig) -> Option<Credentials> {
     let both = read(&config.data.join(RENEWED)).ok()?;
     let authorities = read(&config.tls.authorities).ok()?;
@@ -135,11 +132,10 @@ pub fn renewed_credentials(config: &NodeConfig) -> Option<Credentials> {
     Credentials::of_pem(&authorities, &both, &both).ok()
 }
 
-/// Reads a node's certificates and its key: those that it is configured with, or those that it got
-/// by itself, if they end later.
+/// Returns the configured or the renewed credentials, whichever expire later.
 ///
 /// # Errors
-/// As [`credentials`], of the configured ones.
+/// See [`credentials`]. Only the configured credentials cause errors.
 pub fn node_credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     match (credentials(&config.tls), renewed_credentials(config)) {
         (Ok(configured), Some(renewed)) if renewed.valid().end <= configured.valid().end => {
@@ -150,27 +146,26 @@ pub fn node_credentials(config: &NodeConfig) -> Result<Credentials, Error> {
     }
 }
 
-/// Who a node is, as its folder says.
+/// A node's identity, as stored in its data directory.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Who {
-    /// The cluster.
     pub cluster: String,
-    /// Its name.
     pub name: String,
-    /// Its id in the cluster.
+    /// The node's ID in the cluster.
     pub id: u64,
-    /// How often its state was opened.
+    /// The number of times the node's state has been opened.
     pub incarnation: u64,
 }
 
-/// [`Who`] as it is written down.
+/// The on-disk form of [`NodeIdentity`].
 #[derive(Serialize, Deserialize)]
 struct Written {
     #[serde(flatten)]
     who: Who,
-    /// Of what the file says, so that a wrong bit is not believed. Older programs wrote none.
+    /// A checksum of the identity. Earlier releases wrote none.
     check: Option<String>,
-    /// [`place`] of this very file, unless the folder is a copy. Older programs wrote none.
+    /// The [`file_fingerprint`] of this file, which detects a copied directory. Earlier releases
+    /// wrote none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     place: Option<String>,
 }
@@ -182,17 +177,18 @@ impl Written {
     }
 }
 
-/// What a file does not share with a copy of it: its number and its birth.
+/// Returns the inode number and creation time, which a copy of the file does not share.
 fn place(file: &fs::Metadata) -> String {
     let born = file.created().ok().and_then(|at| at.duration_since(SystemTime::UNIX_EPOCH).ok());
     format!("{}-{}", file.ino(), born.unwrap_or_default().as_nanos())
 }
 
-/// Who the node of this folder is, and whether the folder is a copy of the one in which it last
-/// took part; nothing for a new folder.
+/// Returns the node's identity, and whether the directory is a copy of the one it last ran in.
+/// Returns `None` for a new directory.
 ///
 /// # Errors
-/// [`Error::Lost`] when its log or its state is gone, [`Error::Content`] when it is another node.
+/// Returns [`Error::ConsensusStateLost`] if a Raft file is missing, and [`Error::Content`] if the
+/// directory belongs to another node.
 pub fn who(config: &NodeConfig) -> Result<Option<(Who, bool)>, Error> {
     let path = config.data.join(WHO);
     if !path.exists() {
@@ -221,26 +217,26 @@ pub fn who(config: &NodeConfig) -> Result<Option<(Who, bool)>, Error> {
     Ok(Some((who, is_copy)))
 }
 
-/// Notes who the node is. It `is_copy` until the node takes part in full.
+/// Stores the node's identity. `is_copy` must stay set until the node has fully rejoined.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn is(config: &NodeConfig, who: &Who, is_copy: bool) -> Result<(), Error> {
     let path = config.data.join(WHO);
     let content =
         |e: serde_json::Error| files::Error::Content { path: path.clone(), reason: e.to_string() };
     let mut written = Written::of(who).map_err(content)?;
     Ok(write_as(&path, false, |file| {
-        // No place is that of a copy, which is not forgotten if the node ends before that.
+        // An empty fingerprint keeps the directory marked as a copy across a crash.
         written.place = Some(if is_copy { String::new() } else { place(&file.metadata()?) });
         Ok(serde_json::to_vec_pretty(&written)?)
     })?)
 }
 
-/// Writes a certificate and its key beside each other.
+/// Writes a certificate and its private key.
 ///
 /// # Errors
-/// [`Error::Io`].
+/// Returns [`Error::Io`] on failure.
 pub fn write_made(certificate: &Path, key: &Path, made: &authority::Made) -> Result<(), Error> {
     write(key, made.key.as_bytes(), true)?;
     Ok(write(certificate, made.certificate.as_bytes(), false)?)
@@ -292,7 +288,7 @@ mod tests {
         is(&config, &me, false).unwrap();
         let is_copy = |config: &NodeConfig| who(config).unwrap().unwrap().1;
         assert!(!is_copy(&config));
-        // Moved within its disk it is the same.
+        // A rename within the file system is not a copy.
         let first = config.data.clone();
         config.data = folder.path().join("moved");
         fs::rename(&first, &config.data).unwrap();

@@ -1,4 +1,4 @@
-//! Joining with a token, on this host: sockets, files, the clock and randomness.
+//! The host side of joining a cluster with a token: sockets, files, clock and randomness.
 
 use crate::adapters::cluster_files::{self, credentials, node_config};
 use crate::config::{self, NodeConfig, Template};
@@ -15,41 +15,39 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 
-/// The file of a node's configuration in its folder.
+/// The name of a node's configuration file.
 pub const CONFIG: &str = "node.toml";
 
-/// How often a node asks to be let in: an answer may be lost.
+/// Join attempts, since a response may be lost.
 const TRIES: usize = 3;
 
-/// Why nobody joined, or why this node did not.
+/// A failure to invite a node or to join.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The exchange between the two sides failed.
     #[error(transparent)]
     Joining(#[from] joining::Error),
-    /// The time of the token is over, by this machine's clock.
+    /// The token has expired, according to this host's clock.
     #[error("the token expired {0} s ago; make a new one with `watchfire ca invite`. {1}")]
     Expired(u64, joining::Error),
-    /// A file.
     #[error(transparent)]
     Config(#[from] cluster_files::Error),
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// The folder is in use.
+    /// The directory is already in use.
     #[error(
         "{path} already exists: use another --folder, or run the node that it belongs to \
          (`watchfire node --config {CONFIG}` there)", path = .0.display()
     )]
     There(PathBuf),
-    /// What came is no configuration of a node.
+    /// The response does not yield a valid node configuration.
     #[error("the answer is not a valid node configuration, and nothing was written: {0}")]
     Content(String),
-    /// It cannot listen, or there is no randomness.
+    /// Binding a socket or reading randomness failed.
     #[error("{what}: {error}")]
     Host {
-        /// What was wanted.
+        /// The address or path involved.
         what: String,
-        /// Why not.
         error: io::Error,
     },
 }
@@ -58,43 +56,43 @@ fn host(what: &str) -> impl Fn(io::Error) -> Error {
     move |error| Error::Host { what: what.to_owned(), error }
 }
 
-/// Whom to invite, and how.
+/// The parameters of an invitation.
 pub struct Invite {
-    /// The authorities that are believed, PEM, the one that signs first.
+    /// The trusted CA certificates in PEM, with the signing CA first.
     pub authorities: String,
-    /// The key of that one, PEM.
+    /// The signing CA's private key in PEM.
     pub authority_key: String,
-    /// Who the new node will be.
+    /// The new node's identity.
     pub identity: Identity,
-    /// How long its certificate is believed.
+    /// The lifetime of its certificate.
     pub life: Duration,
-    /// Nodes that know the cluster.
+    /// The addresses of existing members.
     pub seeds: Vec<String>,
-    /// Whether the new node is to vote.
+    /// Whether the new node becomes a voter.
     pub votes: bool,
-    /// Timeouts of consensus, by their name.
+    /// The name of the consensus timeout profile.
     pub profile: String,
-    /// Where to listen.
+    /// The address to listen on.
     pub listen: String,
-    /// Where the new node reaches this machine, if it is not there.
+    /// The address that the new node connects to, if it differs from `listen`.
     pub advertise: Option<String>,
-    /// How long the token is good.
+    /// The lifetime of the token.
     pub within: Duration,
 }
 
-/// An invitation that is being kept open.
+/// An invitation that is waiting for its node.
 pub struct Open {
-    /// The token to hand over.
+    /// The token to give to the new node.
     pub token: Token,
     inviter: Arc<Inviter>,
     door: Door,
 }
 
 impl Invite {
-    /// Listens, and makes the token.
+    /// Starts listening and creates the token.
     ///
     /// # Errors
-    /// [`Error::Joining`], [`Error::Host`].
+    /// Fails if the settings are invalid or the address cannot be bound.
     pub fn open(self) -> BoxFuture<'static, Result<Open, Error>> {
         Box::pin(async move {
             let door = Door::bind(&self.listen).await.map_err(host(&self.listen))?;
@@ -103,7 +101,7 @@ impl Invite {
             let address = self.advertise.unwrap_or_else(|| reached_at(bound, seed));
             let (seeds, votes, profile) = (self.seeds, self.votes, self.profile);
             let settings = Settings { seeds, votes, profile };
-            // What the new node could not use is told here.
+            // Report settings that the new node could not use before issuing a token.
             checked(&template(&self.identity, &settings, &address, None)?)?;
             let invitation = joining::Invitation {
                 authorities: self.authorities,
@@ -120,16 +118,16 @@ impl Invite {
 }
 
 impl Open {
-    /// Answers until the node has its certificate on its disk.
+    /// Serves requests until the node has stored its certificate.
     ///
     /// # Errors
-    /// [`Error::Joining`] after too many wrong tokens.
+    /// Returns [`Error::Joining`] after too many invalid tokens.
     pub fn until_used(self) -> BoxFuture<'static, Result<(), Error>> {
         Box::pin(async move { Ok(self.inviter.run(Box::new(self.door), now).await?) })
     }
 }
 
-/// 128 bits from the host's entropy.
+/// Returns 128 bits of the host's entropy.
 fn secret() -> Result<Secret, Error> {
     let (mut bytes, source) = ([0; 16], "/dev/urandom");
     let mut file = std::fs::File::open(source).map_err(host(source))?;
@@ -137,8 +135,8 @@ fn secret() -> Result<Secret, Error> {
     Ok(Secret(bytes))
 }
 
-/// Where others reach what is bound here: where it is bound, or if that is everywhere, the address
-/// of this machine on its way to `other`. Nothing is sent.
+/// Returns the address to advertise: `bound`, or for a wildcard address, the local address on the
+/// route to `other`. No packet is sent.
 fn reached_at(bound: SocketAddr, other: &str) -> String {
     let mut reached = bound;
     if bound.ip().is_unspecified() {
@@ -153,34 +151,33 @@ fn reached_at(bound: SocketAddr, other: &str) -> String {
     reached.to_string()
 }
 
-/// Where a new node shall be, and where it listens.
+/// The location and addresses of a new node.
 pub struct Join {
-    /// Its folder, which is made.
+    /// The directory to create.
     pub folder: PathBuf,
-    /// The folder in which its state gets a folder, seen from that one.
+    /// The parent of the node's data directory, relative to `dir`.
     pub data: PathBuf,
-    /// Where it listens.
     pub listen: String,
-    /// Where others reach it, if it is not there.
+    /// The address that peers connect to, if it differs from `listen`.
     pub advertise: Option<String>,
 }
 
-/// What a new node has got.
+/// The result of a successful join.
 #[derive(Debug)]
 pub struct Joined {
-    /// The file of its configuration.
+    /// The path of the new configuration file.
     pub config: PathBuf,
-    /// Who it is.
     pub identity: Identity,
-    /// Where others will reach it.
+    /// The advertised address.
     pub address: String,
 }
 
-/// Gets a certificate with the token and writes the folder of a new node. Its key does not leave
-/// this machine.
+/// Redeems the token for a certificate and writes the new node's directory. The private key never
+/// leaves this host.
 ///
 /// # Errors
-/// Any [`Error`]; of those before the first file is written nothing is left behind.
+/// Fails if the token is rejected, the directory is in use or a file cannot be written. Errors
+/// before the first write leave nothing behind.
 pub fn join<'a>(token: &'a str, to: &'a Join) -> BoxFuture<'a, Result<Joined, Error>> {
     Box::pin(async move {
         let token: Token = token.parse()?;
@@ -190,7 +187,7 @@ pub fn join<'a>(token: &'a str, to: &'a Join) -> BoxFuture<'a, Result<Joined, Er
                 return Err(Error::There(path.clone()));
             }
         }
-        // Before the token is used up.
+        // Validate before the token is consumed.
         for (field, address) in
             [("--listen", Some(&to.listen)), ("--advertise", to.advertise.as_ref())]
         {
@@ -213,7 +210,7 @@ pub fn join<'a>(token: &'a str, to: &'a Join) -> BoxFuture<'a, Result<Joined, Er
         write(&of("key"), pair.key.as_bytes(), true)?;
         write(&of("pem"), welcome.certificate.as_bytes(), false)?;
         write(&to.folder.join("ca.pem"), welcome.authorities.as_bytes(), false)?;
-        // Last: a folder with it is whole.
+        // Write the configuration last: it marks the directory as complete.
         write(&file, template.text().as_bytes(), false)?;
         credentials(&node_config(&file)?.tls)?;
         let_in.stored().await;
@@ -226,7 +223,7 @@ fn content(e: &dyn std::fmt::Display) -> Error {
     Error::Content(e.to_string())
 }
 
-/// The configuration of a new node.
+/// Builds the configuration of a new node.
 fn template(
     identity: &Identity,
     settings: &Settings,
@@ -250,13 +247,13 @@ fn template(
     })
 }
 
-/// Reads it as the node will.
+/// Checks that the node will be able to parse the configuration.
 fn checked(template: &Template) -> Result<(), Error> {
     NodeConfig::parse(&template.text()).map_err(|e| content(&e))?;
     Ok(())
 }
 
-/// An address that means every one of this machine is none for others.
+/// Returns the address to advertise. A wildcard address cannot be advertised.
 fn advertised(to: &Join, other: &str) -> Option<String> {
     let bound = to.listen.parse::<SocketAddr>().ok().filter(|a| a.ip().is_unspecified());
     to.advertise.clone().or_else(|| bound.map(|bound| reached_at(bound, other)))
@@ -273,7 +270,7 @@ async fn let_in(
             Ok(let_in) => return Ok(let_in),
             Err(error) => error,
         };
-        // What was lost on the way is asked for again, under the same key.
+        // Retry network failures with the same key.
         let lost = matches!(error, joining::Error::Io(_) | joining::Error::Link(_));
         if lost && tries < TRIES {
             continue;

@@ -1,4 +1,4 @@
-//! The side of the authority.
+//! The certificate authority's side of renewal.
 
 use super::{Error, FORMAT, Request, Response};
 use crate::Cluster;
@@ -16,35 +16,36 @@ use std::time::Duration;
 use threat::codec;
 use tokio::time::{sleep, timeout};
 
-/// Time to ask the cluster about a node: less than the silence that ends its connection.
+/// The time allowed for the membership check. It is shorter than the idle timeout of the node's
+/// connection.
 const MEMBERS_TIME: Duration = Duration::from_secs(4);
 
-/// The name under which it speaks. `ca issue` gives it to nobody.
+/// The operator name that the authority uses. `ca issue` refuses to issue it.
 const NAME: &str = "ca";
 
-/// How long its own certificate is valid, which never leaves this process.
+/// The lifetime of the authority's own transport certificate, whose key never leaves this process.
 const LIFE: Duration = Duration::from_secs(24 * 3_600);
 
-/// Time after which it makes another one: `ca rotate` may have replaced the authority.
+/// The interval at which it reissues that certificate, since `ca rotate` may have replaced the CA.
 const AGAIN: Duration = Duration::from_secs(60);
 
-/// Renews the certificates of a cluster's nodes.
+/// The server that renews the certificates of a cluster's nodes.
 pub struct Authority {
-    /// The folder with the authority's certificate and key.
+    /// The directory with the CA certificate and key.
     pub folder: PathBuf,
-    /// The cluster.
+    /// The cluster's name.
     pub cluster: String,
-    /// Some of its nodes, which know who is a member.
+    /// The seed nodes used to verify membership.
     pub nodes: Vec<String>,
-    /// How long new certificates are valid.
+    /// The lifetime of renewed certificates.
     pub life: Duration,
 }
 
 impl Authority {
-    /// Listens. What this gives answers nodes for as long as it is polled.
+    /// Starts listening. The returned future serves nodes for as long as it is polled.
     ///
     /// # Errors
-    /// When certificate and key cannot be used, or do not belong together.
+    /// Fails if the CA certificate and key cannot be loaded or do not match.
     pub fn open(self, door: Door) -> Result<BoxFuture<'static, Infallible>, Error> {
         let Self { folder, cluster: name, nodes, life } = self;
         let own = credentials(&folder, &name)?;
@@ -65,11 +66,11 @@ impl Authority {
     }
 }
 
-/// What it shows to nodes.
+/// Issues the credentials that the authority presents to nodes.
 fn credentials(folder: &Path, cluster: &str) -> Result<Credentials, Error> {
     let (authorities, key) = (read(&folder.join("ca.pem"))?, read(&folder.join("ca.key"))?);
     let own = issue(&key, &Identity::operator(cluster, NAME)?, now(), LIFE)?;
-    // The key may be of another authority than the certificate.
+    // Check that the key belongs to the CA certificate.
     accepted(&authorities, &own.certificate, now())?;
     Ok(Credentials::of_pem(&authorities, &own.certificate, &own.key)?)
 }

@@ -1,4 +1,4 @@
-//! The file in which a node keeps the audit log: an entry a line, as JSON.
+//! A node's audit log file, with one JSON entry per line.
 
 use host::files::Error;
 use regions::control_log::audit::{Entry, Link};
@@ -14,35 +14,34 @@ use utoipa::ToSchema;
 /// An entry of the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 pub struct Line {
-    /// Its number, from 1 on.
+    /// Sequence number, starting at 1.
     pub number: u64,
-    /// When it was.
+    /// Time of the action.
     pub time: String,
-    /// The same in microseconds since 1970, from which the hash is made.
+    /// The same time in microseconds since the Unix epoch, as used in the hash.
     pub micros: i64,
-    /// Who did it.
+    /// The user or client that acted.
     pub who: String,
-    /// What: a method and a path.
+    /// The action: an HTTP method and path.
     pub what: String,
-    /// What was sent with it.
+    /// The data sent with the request.
     pub detail: String,
-    /// Of this entry and all before it.
+    /// Hash of this entry and all earlier ones.
     pub hash: String,
 }
 
-/// What is wrong with entries.
+/// A break in the audit log's hash chain.
 #[derive(Debug, thiserror::Error, PartialEq, Eq)]
 pub enum Broken {
-    /// An entry, or one before it, is not as it was written.
+    /// This entry or its predecessor was modified.
     #[error("entry {0} does not follow from the one before it: one of both was changed")]
     Changed(u64),
-    /// Some are not there.
+    /// A range of entries is missing.
     #[error("entries {0} to {1} are missing here; other nodes may have them")]
     Missing(u64, u64),
 }
 
 impl Line {
-    /// The line of an entry.
     pub fn of(number: u64, entry: &Entry, link: &Link) -> Self {
         Self {
             number,
@@ -55,7 +54,7 @@ impl Line {
         }
     }
 
-    /// The hash that it has to have after another.
+    /// Returns the hash that this entry must have after `before`.
     fn expected(&self, before: &Link) -> String {
         let at = Timestamp::from_micros(self.micros);
         let (who, what, detail) =
@@ -65,8 +64,8 @@ impl Line {
     }
 }
 
-/// Checks that each entry follows from the one before it, and the first from the number and hash
-/// before it: from 0 and [`Link::default`] if it is the first of all.
+/// Verifies the hash chain. `before` is the number and hash of the preceding entry: 0 and
+/// [`Link::default`] at the start of the log.
 pub fn check(lines: &[Line], before: (u64, Link)) -> Vec<Broken> {
     let mut broken = Vec::new();
     let mut before = Some(before);
@@ -88,17 +87,16 @@ pub fn check(lines: &[Line], before: (u64, Link)) -> Vec<Broken> {
     broken
 }
 
-/// The file of a node.
+/// A node's audit log file.
 #[derive(Clone, Debug)]
 pub struct AuditFile(PathBuf);
 
 impl AuditFile {
-    /// The one in a node's folder.
     pub fn in_folder(data: &Path) -> Self {
         Self(data.join("audit.jsonl"))
     }
 
-    /// Free bytes on its disk, which is that of the node's state.
+    /// Returns the free bytes on the disk, which also holds the node's state.
     pub fn room(&self) -> Option<u64> {
         host::usage::room(self.0.parent()?)
     }
@@ -108,10 +106,10 @@ impl AuditFile {
         move |error| Error::Io { path: path.clone(), error }
     }
 
-    /// The number of the last entry; 0 without one.
+    /// Returns the number of the last entry, or 0, after truncating a torn final line.
     ///
     /// # Errors
-    /// [`Error::Io`], [`Error::Content`].
+    /// Fails if the file is unreadable or malformed.
     pub fn last(&self) -> Result<u64, Error> {
         if !self.0.exists() {
             return Ok(0);
@@ -119,17 +117,17 @@ impl AuditFile {
         let text = std::fs::read(&self.0).map_err(self.failed())?;
         let whole = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |end| end + 1);
         if whole < text.len() {
-            // A power cut cut it off: what comes next begins a line.
+            // Drop a torn write, so that the next entry starts on a new line.
             let file = OpenOptions::new().write(true).open(&self.0).map_err(self.failed())?;
             file.set_len(whole as u64).map_err(self.failed())?;
         }
         Ok(read(&self.0)?.last().map_or(0, |line| line.number))
     }
 
-    /// Adds entries, and returns when they are on the disk.
+    /// Appends entries and fsyncs them.
     ///
     /// # Errors
-    /// [`Error::Io`].
+    /// Returns [`Error::Io`] if writing fails.
     pub fn add(&self, lines: &[Line]) -> Result<(), Error> {
         let mut text = Vec::new();
         for line in lines {
@@ -142,10 +140,10 @@ impl AuditFile {
     }
 }
 
-/// Reads such a file. A last line that was cut off by a power cut is left out.
+/// Reads an audit log file, ignoring a torn final line.
 ///
 /// # Errors
-/// [`Error::Io`], [`Error::Content`] with the line.
+/// Returns [`Error::Io`], or [`Error::Content`] with the line number.
 pub fn read(path: &Path) -> Result<Vec<Line>, Error> {
     let failed = |error| Error::Io { path: path.to_owned(), error };
     let mut lines = Vec::new();

@@ -1,8 +1,8 @@
-//! Runs chaos experiments beside a node and keeps their reports.
+//! Runs chaos experiments next to a node and stores their reports.
 //!
-//! Each run is a process of this program (`simulate run`): so it needs none of the node's crates
-//! above it, can be stopped at any moment, stands behind detection for processors and memory, and
-//! whatever breaks in it breaks nothing here.
+//! Each run is a child process (`simulate run`). The node therefore does not depend on the
+//! simulator's crates, and a run can be stopped at any time, yields CPU and memory to detection,
+//! and cannot crash the node.
 
 use crate::chaos::{Error, Far, KEPT, KEPT_BYTES, Known, Run, SHARE, Wanted};
 use actors::ports::Clock as _;
@@ -21,27 +21,27 @@ use tokio::process::{Child, ChildStderr, ChildStdout, Command};
 use tokio::sync::oneshot;
 use tokio::time::{Instant, sleep_until};
 
-/// Time for seeds that are under way and for reports, once a run is to end.
+/// The grace period for finishing running seeds and writing reports after a stop request.
 const ENDING: Duration = Duration::from_secs(60);
 
-/// Time for a replay, which is one seed twice at most.
+/// The timeout of a replay, which runs one seed at most twice.
 const REPLAYING: Duration = Duration::from_secs(600);
 
-/// Bytes of what a program says that are kept: all that a replay shows, and why it failed.
+/// The captured output of a child process: enough for a full replay or an error message.
 const SAID_BYTES: usize = 64 << 10;
 
-/// Events that a replay shows before its end.
+/// The number of final events that a replay prints.
 const LAST: &str = "40";
 
-/// What a run is called in its folder.
+/// The metadata file in a run's directory.
 const INDEX: &str = "run.json";
 
-/// What is under way.
+/// The active run or replay.
 struct Busy {
     number: u32,
-    /// The seed that is replayed; without one it is the run itself.
+    /// The seed being replayed, or `None` for the run itself.
     seed: Option<u64>,
-    /// Takes who stops it.
+    /// Stops the process, with the given reason.
     stop: Option<oneshot::Sender<String>>,
 }
 
@@ -51,19 +51,19 @@ struct All {
     busy: Option<Busy>,
 }
 
-/// The experiments of a node.
+/// Starts and tracks a node's experiments.
 pub struct Experiments {
-    /// Those that come with the program.
+    /// The built-in experiments.
     pub known: Vec<Known>,
     folder: PathBuf,
     all: Mutex<All>,
 }
 
-/// What became of a program.
+/// The outcome of a child process.
 struct Ended {
-    /// Why it ended early, if it did.
+    /// The reason it was stopped early.
     cut: Option<String>,
-    /// What it said on standard error.
+    /// The captured standard error.
     error: String,
 }
 
@@ -72,7 +72,7 @@ fn host(error: impl std::fmt::Display) -> Error {
 }
 
 impl Experiments {
-    /// Those of a node with this data folder, with what it ran before.
+    /// Loads the earlier runs from the node's data directory.
     pub fn open(data: &Path, known: Vec<Known>) -> Self {
         let folder = data.join("experiments");
         let mut runs = BTreeMap::new();
@@ -88,18 +88,18 @@ impl Experiments {
         Self { known, folder, all: Mutex::new(All { runs, busy: None }) }
     }
 
-    /// Threads that a run has.
+    /// Returns the number of threads for a run.
     pub fn threads() -> usize {
         let all = std::thread::available_parallelism().map_or(1, usize::from);
         (all / SHARE).max(1)
     }
 
-    /// All runs that are kept, the latest first.
+    /// Returns the retained runs, newest first.
     pub fn runs(&self) -> Vec<Run> {
         lock(&self.all).runs.values().rev().cloned().collect()
     }
 
-    /// The run that is under way, and the seed of it that is replayed.
+    /// Returns the active run's number and the seed being replayed, if any.
     pub fn busy(&self) -> Option<(u32, Option<u64>)> {
         lock(&self.all).busy.as_ref().map(|busy| (busy.number, busy.seed))
     }
@@ -107,7 +107,7 @@ impl Experiments {
     /// Starts an experiment.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the request is invalid, a run is active or the process cannot be spawned.
     pub fn start(self: &Arc<Self>, asked: Wanted, by: &str) -> Result<Run, Error> {
         let (world, seeds) = asked.check(&self.known)?;
         let minutes = Duration::from_secs(60 * u64::from(asked.minutes));
@@ -127,7 +127,7 @@ impl Experiments {
             spawn(&[&what[..], &["--threads", &threads, "--out"]].concat(), &out)
         });
         let child = child.inspect_err(|_| {
-            // A run that never began is none.
+            // Discard a run that never started.
             let _left = fs::remove_dir_all(&out);
             lock(&self.all).busy = None;
         })?;
@@ -145,10 +145,10 @@ impl Experiments {
         Ok(run)
     }
 
-    /// Runs a seed of a run again.
+    /// Replays one seed of a run.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the report does not exist, a run is active or the process cannot be spawned.
     pub fn replay(self: &Arc<Self>, number: u32, seed: u64) -> Result<(), Error> {
         let (run, _) = self.report(number, seed, "json")?;
         let (number, stop) = self.take(Some((number, seed)))?;
@@ -174,25 +174,25 @@ impl Experiments {
         Ok(())
     }
 
-    /// Stops what is under way of a run. What is known so far is kept.
+    /// Stops an active run or replay, keeping its results so far.
     ///
     /// # Errors
-    /// [`Error::Unknown`].
+    /// Returns [`Error::Unknown`] if the run is not active.
     pub fn stop(&self, number: u32, by: &str) -> Result<(), Error> {
         let mut all = lock(&self.all);
         let busy = all.busy.as_mut().filter(|busy| busy.number == number);
         let busy = busy.ok_or_else(|| Error::Unknown(format!("run {number} is not under way")))?;
         if let Some(stop) = busy.stop.take() {
-            // Nobody waits for it any more if it has just ended.
+            // The process may have just exited.
             let _ended = stop.send(format!("stopped by {by}"));
         }
         Ok(())
     }
 
-    /// A run, and the file of a report of it: `json` or `html`.
+    /// Returns a run and one of its reports. `kind` is `json` or `html`.
     ///
     /// # Errors
-    /// [`Error::Unknown`], [`Error::Host`].
+    /// Fails if the report does not exist or cannot be read.
     pub fn report(&self, number: u32, seed: u64, kind: &str) -> Result<(Run, Vec<u8>), Error> {
         let run = lock(&self.all).runs.get(&number).cloned();
         let run = run.filter(|run| run.far.reports.iter().any(|report| report.seed == seed));
@@ -211,7 +211,7 @@ impl Experiments {
         self.of(run.number).join(format!("{}-{seed}.{kind}", run.asked.experiment))
     }
 
-    /// Takes the place of what is under way: for a new run, or for a seed of an earlier one.
+    /// Reserves the single execution slot, for a new run or a replay.
     fn take(&self, again: Option<(u32, u64)>) -> Result<(u32, oneshot::Receiver<String>), Error> {
         let mut all = lock(&self.all);
         if let Some(busy) = &all.busy {
@@ -230,14 +230,14 @@ impl Experiments {
         }
     }
 
-    /// Notes what came of a run, and makes room for others.
+    /// Records the outcome of a run and prunes old runs.
     fn end(&self, number: u32, Ended { cut, error }: Ended) {
         self.change(number, |run| {
             run.running = false;
             let is_whole = run.far.verdict.is_some();
             run.cut = cut.or_else(|| (!is_whole).then(|| format!("it failed: {error}")));
             if run.cut.is_some() && run.far.verdict.as_deref() == Some("pass") {
-                // What was not seen may have failed.
+                // The seeds that did not run might have failed.
                 run.far.verdict = Some("inconclusive".into());
             }
         });
@@ -249,7 +249,7 @@ impl Experiments {
         }
     }
 
-    /// Writes down how a run is, and lets the next one begin.
+    /// Persists the run and releases the execution slot.
     fn free(&self, number: u32) {
         let mut all = lock(&self.all);
         all.busy = None;
@@ -265,9 +265,9 @@ impl Experiments {
     }
 }
 
-/// Starts `simulate` with these arguments, of which the last is a path.
+/// Spawns `simulate` with `arguments`, followed by `path`.
 fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
-    // An upgrade may have put another program in the place of this one.
+    // An upgrade may have replaced the executable on disk.
     let own = Path::new("/proc/self/exe");
     let own = if own.exists() { own.into() } else { std::env::current_exe().map_err(host)? };
     let mut command = Command::new(own);
@@ -276,14 +276,14 @@ fn spawn(arguments: &[&str], path: &Path) -> Result<Child, Error> {
     command.kill_on_drop(true).spawn().map_err(host)
 }
 
-/// Bytes of all runs.
+/// Returns the disk usage of all runs.
 fn bytes(folder: &Path) -> u64 {
     let runs = fs::read_dir(folder).into_iter().flatten().flatten();
     let files = runs.flat_map(|run| fs::read_dir(run.path()).into_iter().flatten().flatten());
     files.filter_map(|file| file.metadata().ok()).map(|file| file.len()).sum()
 }
 
-/// Hears what a program says until it ends: by itself, when somebody stops it, or after `most`.
+/// Passes a child's output lines to `on_line` until it exits, is stopped or exceeds `limit`.
 async fn follow(
     mut child: Child,
     most: Duration,
@@ -307,13 +307,13 @@ async fn follow(
             () = sleep_until(until) => format!("stopped after {} minutes", most.as_secs() / 60),
         };
         if cut.is_some() {
-            // It was asked already.
+            // The grace period has expired.
             let _ended = child.start_kill();
             break;
         }
         (cut, until) = (Some(why), Instant::now() + ENDING);
         if let Some(stdin) = &mut child.stdin {
-            // One that has just ended does not read it.
+            // The process may have just exited.
             let _ended = stdin.write_all(b"\n").await;
         }
     }
@@ -321,11 +321,11 @@ async fn follow(
     Ended { cut, error: error.await.unwrap_or_default() }
 }
 
-/// The first words on standard error; the rest is read, so that nobody waits for that.
+/// Returns the start of standard error, and drains the rest so that the child does not block.
 async fn first_words(error: Option<ChildStderr>) -> String {
     let Some(mut error) = error else { return String::new() };
     let mut said = Vec::new();
-    // What cannot be read is nothing that was said.
+    // Ignore read errors.
     let _read = (&mut error).take(SAID_BYTES as u64).read_to_end(&mut said).await;
     let _read = tokio::io::copy(&mut error, &mut tokio::io::sink()).await;
     String::from_utf8_lossy(&said).trim().to_owned()

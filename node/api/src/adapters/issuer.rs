@@ -1,4 +1,4 @@
-//! What an issuer of tokens answers: small JSON over https. One on this machine may speak without.
+//! An HTTP client for OpenID Connect issuers. It requires HTTPS, except on loopback.
 
 use host::http::{self, is_local};
 use serde_json::Value;
@@ -6,39 +6,39 @@ use std::time::Duration;
 use ureq::Body;
 use ureq::http::Response;
 
-/// Time for an answer: somebody waits for it to sign in.
+/// The request timeout. It is short because a user is waiting to sign in.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// Bytes of an answer: a hundred keys with their certificates.
+/// The largest response: a hundred keys with their certificates.
 const BYTES: u64 = 512 << 10;
 
-/// Characters of the word by which it refuses something.
+/// The length to which an issuer's error code is truncated.
 const WORD: usize = 64;
 
-/// Why there is no answer.
+/// A failed request to an issuer.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// What others than this machine say is believed by a certificate.
+    /// The host has no root certificates.
     #[error("this machine has no trusted authorities: install ca-certificates")]
     NoRoots,
-    /// The secret by which it knows the API cannot be read.
+    /// The client secret cannot be read.
     #[error(transparent)]
     Secret(#[from] host::files::Error),
-    /// It was not reached, or said no. It sends nobody elsewhere.
+    /// The HTTP request failed. Redirects are not followed.
     #[error(transparent)]
     Http(#[from] ureq::Error),
-    /// It said no, and maybe why, in a word.
+    /// The issuer returned this status and, optionally, an error code.
     #[error("it answered {0} {1}")]
     Refused(u16, String),
-    /// What it said is no JSON.
+    /// The response is not JSON.
     #[error("it answered no JSON: {0}")]
     Json(#[from] serde_json::Error),
 }
 
-/// Gets what is at an address, with `Authorization` if it is for somebody alone.
+/// Fetches JSON, with an optional `Authorization` header.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails unless the issuer returns status 200 with JSON.
 pub fn get(address: &str, authorization: Option<&str>) -> Result<Value, Error> {
     let mut request = agent(address)?.get(address);
     if let Some(shown) = authorization {
@@ -47,10 +47,10 @@ pub fn get(address: &str, authorization: Option<&str>) -> Result<Value, Error> {
     read(request.call()?)
 }
 
-/// Sends a form to an address.
+/// Posts a form and returns the JSON response.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails unless the issuer returns status 200 with JSON.
 pub fn post(
     address: &str,
     authorization: Option<&str>,
@@ -81,7 +81,7 @@ fn agent(address: &str) -> Result<ureq::Agent, Error> {
     if is_local(address) {
         return Ok(config.proxy(None).build().new_agent());
     }
-    // They are read each time: authorities come and go while a node runs.
+    // Reload them every time, since they can change while the node runs.
     let roots = http::roots();
     if roots.is_empty() {
         return Err(Error::NoRoots);

@@ -4,7 +4,7 @@ use serde::ser::SerializeMap as _;
 use serde::{Serialize, Serializer};
 use serde_json::{Map, Value, json};
 
-/// Documents of one request. Each has an item in the response, which must stay within bounds.
+/// Bounds the size of the response, which has one item per document.
 const MAX_DOCUMENTS: usize = 1_000_000;
 
 /// The result for one document.

@@ -1,4 +1,4 @@
-//! An issuer on this machine, which signs with real keys.
+//! A mock OIDC issuer on loopback that signs with real keys.
 
 use admin::api_config::{Group, OpenId};
 use base64::Engine as _;
@@ -17,7 +17,7 @@ use std::net::{TcpListener, TcpStream};
 use std::sync::{Arc, Mutex};
 use threat::lock;
 
-/// A key that signs.
+/// A private key that signs test tokens.
 pub enum Key {
     Ed(Ed25519KeyPair),
     Ec(EcdsaKeyPair),
@@ -42,7 +42,7 @@ impl Key {
         }
     }
 
-    /// As the issuer publishes it.
+    /// Returns the public key as a JWK.
     pub fn jwk(&self, id: &str) -> Value {
         let public = self.public();
         match self {
@@ -56,7 +56,7 @@ impl Key {
         }
     }
 
-    /// A token of a header and claims; the header says how it is signed unless it does already.
+    /// Signs a JWT, setting `alg` unless the header already has it.
     pub fn sign(&self, mut header: Value, claims: &Value) -> String {
         let algorithm = if matches!(self, Self::Ed(_)) { "EdDSA" } else { "ES256" };
         header.as_object_mut().unwrap().entry("alg").or_insert_with(|| algorithm.into());
@@ -75,28 +75,28 @@ pub fn encode(bytes: &[u8]) -> String {
     BASE64_URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// What is signed.
+/// Returns the JWT signing input.
 pub fn message(header: &Value, claims: &Value) -> String {
     format!("{}.{}", encode(header.to_string().as_bytes()), encode(claims.to_string().as_bytes()))
 }
 
-/// Seconds since 1970.
+/// Returns the Unix time in seconds.
 pub fn now() -> i64 {
     SystemClock::start().wall().micros() / 1_000_000
 }
 
-/// What the issuer has, and what it was asked.
+/// The mock's keys, pending codes and request count.
 #[derive(Default)]
 pub struct State {
     pub keys: Vec<Value>,
     pub asked: usize,
-    /// Whether it answers no more.
+    /// Whether to drop requests without responding.
     pub is_away: bool,
-    /// What it gives for a code: the challenge to the browser, the way back, and the token.
+    /// The PKCE challenge, redirect URI and ID token for each authorization code.
     pub codes: BTreeMap<String, (String, String, String)>,
 }
 
-/// An issuer that listens.
+/// A running mock issuer.
 pub struct Issuer {
     pub address: String,
     pub state: Arc<Mutex<State>>,
@@ -116,7 +116,7 @@ impl Issuer {
         Self { address, state }
     }
 
-    /// What a node is told of it.
+    /// Returns a node configuration that trusts this issuer.
     pub fn settings(&self) -> OpenId {
         let group = |name: &str, role| Group { name: name.into(), role, regions: Vec::new() };
         OpenId {
@@ -131,7 +131,7 @@ impl Issuer {
         }
     }
 
-    /// Claims of a good token.
+    /// Returns the claims of a valid token.
     pub fn claims(&self) -> Value {
         let (now, issuer) = (now(), &self.address);
         json!({
@@ -174,7 +174,8 @@ fn answer(mut stream: TcpStream, address: &str, state: &Mutex<State>) {
     write!(stream, "HTTP/1.1 {status}\r\n{head}\r\n\r\n{said}").unwrap();
 }
 
-/// A code counts once, for who asked for it.
+/// Redeems an authorization code. It is single-use and bound to its PKCE challenge and redirect
+/// URI.
 fn exchange(state: &mut State, head: &str, body: &[u8]) -> Value {
     let form: BTreeMap<String, String> = form_urlencoded::parse(body).into_owned().collect();
     let text = |name: &str| form.get(name).cloned().unwrap_or_default();

@@ -1,4 +1,4 @@
-//! People who sign in through an issuer.
+//! Tests for OIDC sign-in.
 
 use super::issuer::{Issuer, Key};
 use super::tokens::with;
@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use std::collections::BTreeMap;
 use threat::{Timestamp, lock};
 
-/// A browser that an issuer sent back.
+/// A browser's state after the issuer has redirected it back.
 struct Back {
     cookie: String,
     shown: Value,
@@ -34,7 +34,7 @@ impl World {
         Self { key, issuer, server, _secret: secret }
     }
 
-    /// A browser begins, and the issuer says who it is, with some claims changed.
+    /// Starts a login and has the issuer authorize it, with `overrides` applied to the claims.
     async fn go(&self, code: &str, changed: &Value) -> Back {
         let said = self.server.ask("GET /api/v1/openid", &[], &Value::Null).await;
         assert_eq!(said.status, 303, "{said:?}");
@@ -59,7 +59,7 @@ impl World {
         self.server.ask("POST /api/v1/sessions", &[&cookie], &back.shown).await
     }
 
-    /// Who is signed in by the session that an answer set.
+    /// Requests `/api/v1/me` with the session cookie set by `response`.
     async fn me(&self, said: &Said) -> Said {
         let cookies = said.head.lines().filter_map(|line| line.strip_prefix("set-cookie: "));
         let cookie = cookies.filter_map(|all| all.split(';').next()).next_back().unwrap();
@@ -85,7 +85,7 @@ async fn a_person_signs_in_through_the_issuer_and_is_nobody_else() {
     let noted = world.server.api.shared.agreement.read(|log| format!("{:?}", log.audit())).unwrap();
     assert!(noted.contains(&name) && noted.contains("signed in by OpenID Connect"), "{noted}");
 
-    // Who is renamed stays who they are; what their groups may do counts from the next time on.
+    // A renamed user keeps their identity. Group changes apply from the next sign-in.
     let changed = json!({ "preferred_username": "bob", "groups": ["ops"] });
     let again = world.end(&world.go("2", &changed).await).await;
     assert_eq!(again.body["name"], name);
@@ -93,7 +93,7 @@ async fn a_person_signs_in_through_the_issuer_and_is_nobody_else() {
     let other = world.end(&world.go("3", &json!({ "sub": "8" })).await).await;
     assert_ne!(other.body["name"], name);
 
-    // Who is locked out stays out, by a token as well.
+    // A disabled user is also rejected when using an access token.
     world.put(&name, Role::Analyst, true).await;
     assert_eq!(world.me(&said).await.status, 401);
     assert_eq!(world.end(&world.go("4", &json!({})).await).await.status, 403);

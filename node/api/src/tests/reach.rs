@@ -1,4 +1,4 @@
-//! Roles in some regions alone.
+//! Tests for region-scoped roles.
 
 use super::issuer::{Issuer, Key};
 use super::{Server, Settings};

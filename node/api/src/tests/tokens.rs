@@ -1,4 +1,4 @@
-//! Signed tokens of an issuer.
+//! Tests for JWT access tokens.
 
 use super::issuer::{Issuer, Key, encode, message, now};
 use super::{Said, Server, Settings};
@@ -15,7 +15,7 @@ async fn show(server: &Server, token: &str) -> Said {
     server.ask("GET /api/v1/me", &[&shown], &Value::Null).await
 }
 
-/// The claims with some changed; one that is null is left out.
+/// Applies `overrides` to `claims`. A null value removes the claim.
 pub fn with(mut claims: Value, changed: &Value) -> Value {
     for (name, value) in changed.as_object().unwrap() {
         claims[name] = value.clone();
@@ -57,7 +57,8 @@ async fn a_token_counts_by_what_its_issuer_signed() {
     assert!(name.starts_with("ann~") && name.len() == 20, "it is no local ann: {name}");
     assert_eq!(said.body["role"], "analyst", "the first group of the settings counts");
 
-    // What is signed by nobody, by what everybody knows, or by somebody else.
+    // Tokens that are unsigned, signed with the public key as an HMAC secret, or signed by another
+    // key.
     let unsigned = format!("{}.", message(&json!({ "alg": "none", "kid": "a" }), &claims));
     let shared = message(&json!({ "alg": "HS256", "kid": "a" }), &claims);
     let secret = hmac::Key::new(hmac::HMAC_SHA256, key.public());

@@ -4,7 +4,7 @@ use detection::rules::RuleSet;
 use pipeline::recognition::Kinds;
 use std::collections::BTreeMap;
 
-/// Why a record was not analyzed.
+/// The reason a record was not analyzed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Reason {
     /// No parser could read it.
@@ -22,7 +22,6 @@ pub enum Reason {
 }
 
 impl Reason {
-    /// All reasons.
     pub const ALL: [Self; 6] = [
         Self::Malformed,
         Self::Oversized,
@@ -62,9 +61,8 @@ impl From<&intake::Error> for Reason {
 /// The records that were rejected for one reason.
 #[derive(Clone, Debug, Default)]
 pub struct Rejected {
-    /// Their number.
     pub count: u64,
-    /// The error of the first one.
+    /// The first record's error.
     pub example: String,
 }
 

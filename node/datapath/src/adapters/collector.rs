@@ -16,10 +16,10 @@ use std::sync::atomic::Ordering::Relaxed;
 use std::time::Duration;
 use tokio::sync::Semaphore;
 
-/// Time for an answer; spans of so long find room in the queue under load.
+/// The export timeout. The queue can hold the spans of this long under load.
 const PATIENCE: Duration = Duration::from_secs(10);
 
-/// Time to send what is left when the node ends.
+/// The time allowed for flushing at shutdown.
 const END: Duration = Duration::from_secs(1);
 
 /// A client of a trace collector.
@@ -37,8 +37,8 @@ fn queue_size() -> usize {
 }
 
 impl Collector {
-    /// To the one at this address, for a node. Further headers are taken from
-    /// `OTEL_EXPORTER_OTLP_HEADERS`, as other programs do.
+    /// Creates an exporter for a node. Additional headers come from the standard
+    /// `OTEL_EXPORTER_OTLP_HEADERS` variable.
     pub fn new(endpoint: &str, node: &str, region: &str, losses: Losses) -> Self {
         let url = format!("{}/v1/traces", endpoint.trim_end_matches('/'));
         let slots = Arc::new(Semaphore::new(queue_size()));
@@ -82,7 +82,7 @@ impl Collector {
 impl Drop for Collector {
     fn drop(&mut self) {
         if let Some(processor) = &self.processor {
-            // What a collector does not take within that time is lost with the process.
+            // Spans that are not exported in time are lost.
             let _ = processor.shutdown_with_timeout(END);
         }
     }
@@ -110,12 +110,12 @@ impl trace::SpanExporter for Exporter {
     }
 }
 
-/// Waits where it is asked: on the thread of the batches.
+/// A blocking HTTP client. It runs on the batch processor's thread.
 #[derive(Debug)]
 struct Client {
     agent: ureq::Agent,
     url: String,
-    /// Whether somebody was told that it does not answer.
+    /// Whether the current outage has been logged.
     away: AtomicBool,
     losses: Losses,
 }

@@ -24,17 +24,17 @@ fn stamps(checkpoints: &Checkpoints) -> Vec<(u64, Mark)> {
 fn a_checkpoint_counts_when_all_of_it_is_here_and_nothing_before_it_is_missing() {
     let folder = tempfile::tempdir().unwrap();
     let held = open(&folder);
-    // It follows one that is not here.
+    // Its predecessor is missing.
     assert_eq!(held.hold(&part(4, 1, 2, true, &[1])).unwrap(), (0, 0));
     assert_eq!(stamps(&held), []);
-    // The first parts of a whole one, and its end.
+    // A full checkpoint in two parts.
     assert_eq!(held.hold(&part(4, 0, 2, false, &[1, 2])).unwrap(), (4, 0));
     assert_eq!(held.hold(&part(4, 0, 2, true, &[3])).unwrap(), (4, 2));
-    // One was lost on the way: its sender hears where it stands here.
+    // After a lost checkpoint, the sender learns the local version.
     assert_eq!(held.hold(&part(4, 3, 4, true, &[1])).unwrap(), (4, 2));
     assert_eq!(held.hold(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
     assert_eq!(stamps(&held), [(1, (4, 4)), (2, (4, 2)), (3, (4, 2))]);
-    // Repeated, or late.
+    // Duplicate and late parts.
     assert_eq!(held.hold(&part(4, 2, 4, true, &[1])).unwrap(), (4, 4));
     assert_eq!(held.hold(&part(4, 0, 2, true, &[1])).unwrap(), (4, 4));
     assert_eq!(stamps(&held)[0], (1, (4, 4)));
@@ -55,7 +55,7 @@ fn who_owned_it_before_writes_nothing_any_more() {
     assert_eq!(held.keep(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 2)));
     assert_eq!(held.keep(7, 5, &mut []).unwrap(), Some((5, 2)), "nothing changed");
     assert_eq!(stamps(&held), [(1, (5, 2)), (2, (4, 3))]);
-    // A disk that forgot numbers goes on after those that others have.
+    // A node that lost checkpoints continues after its replicas' sequence numbers.
     held.raise(7, (4, 90));
     held.raise(7, (5, 9));
     assert_eq!(held.keep(7, 5, &mut [state(1, (0, 0))]).unwrap(), Some((5, 10)));
@@ -67,11 +67,11 @@ fn what_is_in_memory_is_not_taken_back() {
     let held = open(&folder);
     assert!(held.claim(7, 4, None).unwrap().is_empty());
     held.keep(7, 4, &mut [state(1, (0, 0)), state(2, (0, 0))]).unwrap();
-    // Another node owns it for a while, and then this one again.
+    // Ownership moves to another node and back.
     held.hold(&part(5, 0, 2, true, &[2, 3])).unwrap();
     let new = held.claim(7, 6, Some(4)).unwrap();
     assert_eq!(new.iter().map(|s| s.key).collect::<Vec<_>>(), [2, 3]);
-    // Another process has nothing in memory.
+    // A new process has nothing in memory.
     drop(held);
     assert_eq!(open(&folder).claim(7, 6, None).unwrap().len(), 3);
 }

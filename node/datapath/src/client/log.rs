@@ -1,7 +1,7 @@
-//! A log on its way into a cluster: what is read of it and not acknowledged yet.
+//! Buffers the records of a log that are read but not yet acknowledged.
 //!
-//! It is decoded here as nodes do it, to know when its records are from and where they end: each
-//! request has whole records, up to a time.
+//! The sender decodes the log as a node would, to find record times and boundaries. Each request
+//! then holds whole records up to a given time.
 
 use crate::limits::{APPEND_BYTES, CHUNK_BYTES, RECORD_BYTES, SHOWN};
 use crate::message::{Appended, set_aside};
@@ -12,25 +12,25 @@ use pipeline::recognition::Kinds;
 use std::collections::{BTreeMap, VecDeque};
 use threat::{IntakeCounts, SourceId, Timestamp};
 
-/// What became of a log.
+/// The acknowledged state of a log.
 #[derive(Clone, Debug, Default)]
 pub struct Sent {
-    /// Where it stands; everything before it is acknowledged.
+    /// The acknowledged position.
     pub at: Option<Checkpoint>,
-    /// The bytes before that, of those that were sent now.
+    /// A fingerprint of the bytes before the position, if they were sent in this run.
     pub tail: Mark,
-    /// Counts of this log up to there, of former sendings too.
+    /// The log's counts up to the position, including earlier runs.
     pub counts: IntakeCounts,
-    /// Events by the node that judged them.
+    /// The event count by analyzing node.
     pub judged_by: BTreeMap<u64, u64>,
-    /// Some records that were set aside: line, reason, beginning.
+    /// A sample of quarantined records: line, reason and excerpt.
     pub quarantined: Vec<(u64, String, String)>,
-    /// Requests that had to be repeated.
+    /// The number of retried requests.
     pub repeated: u64,
 }
 
 impl Sent {
-    /// Up to where everything is acknowledged.
+    /// Returns the acknowledged offset.
     pub fn offset(&self) -> u64 {
         self.at.as_ref().map_or(0, |at| at.offset)
     }
@@ -41,39 +41,39 @@ impl Sent {
     }
 }
 
-/// The end of some records that are read and not acknowledged.
+/// The end of a batch of buffered records.
 pub(super) struct End {
     pub offset: u64,
     pub events: usize,
-    /// When they begin, and the latest of them; nothing of records that are no events.
+    /// The batch's start time; `latest` is its greatest event time. Both are `None` if it has no
+    /// events.
     pub begins: Option<Timestamp>,
     latest: Option<Timestamp>,
 }
 
-/// A log that is being sent.
+/// The send buffer of one log.
 pub struct Log {
-    /// Its name as a source: the same name is the same log.
+    /// The source name that identifies the log.
     pub source: String,
-    /// What was acknowledged.
     pub sent: Sent,
-    /// What its records without a typed body are.
+    /// The kinds of untyped records.
     pub kinds: Kinds,
     /// Records too long for any request since the caller last reset this. No node counts them.
     pub skipped: u64,
     options: Options,
-    /// Bytes behind what was acknowledged; of a record that is passed over its last ones.
+    /// The unacknowledged bytes, or the last bytes of a record that is being skipped.
     held: Vec<u8>,
     ahead: Decoder,
     pub(super) ends: VecDeque<End>,
-    /// The record that is being read is longer than any request.
+    /// Whether the current record is too long for any request.
     passing: bool,
     pub(super) ended: bool,
-    /// Where it began to be sent.
+    /// The offset at which this run started.
     start: u64,
 }
 
 impl Log {
-    /// A log that goes on behind what was acknowledged.
+    /// Creates a buffer that resumes after `sent`.
     pub fn new(source: String, options: &Options, sent: Sent) -> Self {
         let max_record_bytes = options.max_record_bytes.min(RECORD_BYTES);
         let options = Options { max_record_bytes, ..options.clone() };
@@ -83,33 +83,33 @@ impl Log {
         Self { source, sent, kinds, skipped: 0, options, held, ahead, ends, passing, ended, start }
     }
 
-    /// Whether more of it should be read before it is sent on.
+    /// Returns whether more should be read before sending.
     pub fn wants_more(&self) -> bool {
         !self.ended && (self.ends.is_empty() || self.held.len() < CHUNK_BYTES)
     }
 
-    /// Whether there are whole records to send.
+    /// Returns whether there are complete records to send.
     pub fn is_ready(&self) -> bool {
         !self.ends.is_empty()
     }
 
-    /// Whether all of it is acknowledged that ever will be.
+    /// Returns whether the log has ended and all complete records are acknowledged.
     pub fn is_done(&self) -> bool {
         self.ended && self.ends.is_empty()
     }
 
-    /// Whether it ended within a record.
+    /// Returns whether the log ended in a partial record.
     pub fn is_half(&self) -> bool {
         self.is_done() && !self.held.is_empty()
     }
 
-    /// When the next records are from.
+    /// Returns the time of the next records.
     pub fn begins(&self) -> Option<Timestamp> {
         self.ends.front().and_then(|end| end.begins)
     }
 
-    /// How to read it. Dates without a year are of this time from now on, unless a year was named:
-    /// a log may be sent for longer than what was said at its beginning holds.
+    /// Returns the parser options, with dates that lack a year resolved relative to `now` unless a
+    /// year was configured. A followed log outlives its initial reference date.
     pub fn options(&mut self, now: Timestamp) -> Options {
         if self.options.not_after.is_some() {
             date(&mut self.options, now);
@@ -118,7 +118,7 @@ impl Log {
         self.options.clone()
     }
 
-    /// Takes its next bytes: a piece of them each time that it [wants more](Self::wants_more).
+    /// Appends bytes. Call it with one chunk each time the buffer [wants more](Self::wants_more).
     pub fn push(&mut self, bytes: &[u8]) {
         let mut rest = bytes;
         while !rest.is_empty() {
@@ -129,7 +129,7 @@ impl Log {
                 self.pass(line);
                 continue;
             }
-            // A request has room for no more of what has no end yet.
+            // An unterminated record may not outgrow a request.
             let room = match self.ends.is_empty() {
                 true => APPEND_BYTES.saturating_sub(self.held.len()).max(1),
                 false => read::CHUNK_BYTES,
@@ -140,12 +140,12 @@ impl Log {
         }
     }
 
-    /// Has all be sent that is there, although a batch could have more.
+    /// Makes all complete records available for sending, even if their batch is not full.
     pub fn flush(&mut self) {
         self.look(true);
     }
 
-    /// No more bytes come. A last line without a line end is a record only if the log is `whole`.
+    /// Ends the log. An unterminated last line only counts as a record if `whole` is set.
     pub fn end(&mut self, whole: bool) {
         if whole {
             self.ahead.finish();
@@ -170,7 +170,8 @@ impl Log {
         }
     }
 
-    /// Sets a record aside for which no request has room, as a node would: keeps none of it.
+    /// Quarantines a record that is too long for any request, as a node would, without buffering
+    /// it.
     fn pass(&mut self, bytes: &[u8]) {
         if !self.passing {
             return;
@@ -200,8 +201,7 @@ impl Log {
         }
     }
 
-    /// The next records that are not from later than `until`, and in any case some. They fill a
-    /// request at most.
+    /// Returns the next records up to the time `until`: at least one batch and at most one request.
     pub fn piece(&self, until: Option<Timestamp>) -> &[u8] {
         let start = self.sent.offset();
         let mut length = 0;
@@ -220,14 +220,14 @@ impl Log {
         piece
     }
 
-    /// So many of the next bytes, unless they would be misread without further ones.
+    /// Returns the next `length` bytes, unless they would be misparsed without the following ones.
     pub(super) fn next_bytes(&self, length: usize) -> Option<&[u8]> {
         let piece = self.held.get(..length)?;
         (self.sent.offset() != self.start || self.reads_alike(piece)).then_some(piece)
     }
 
-    /// Whether first records are from the same time without what follows them: later rows of a
-    /// table may tell how all of it writes dates.
+    /// Returns whether the first records parse to the same time in isolation. Later rows of a table
+    /// can determine its date format.
     fn reads_alike(&self, piece: &[u8]) -> bool {
         let mut alone = decoder(&self.options, self.sent.at.as_ref());
         alone.push(piece);
@@ -235,7 +235,7 @@ impl Log {
         alone.next_batch(true).and_then(|batch| batch.begins()) == self.begins()
     }
 
-    /// Takes note of an answer. Returns whether it goes on with it.
+    /// Applies a response and returns whether the position advanced.
     pub fn acknowledged(&mut self, appended: Appended) -> bool {
         let before = self.sent.offset();
         self.sent.counts = appended.counts;
@@ -271,7 +271,7 @@ mod tests {
         Log::new("log".into(), options, Sent::default())
     }
 
-    /// What a node answers to the next piece.
+    /// Returns a node's response to the next chunk.
     fn answer(log: &Log, until: Option<Timestamp>) -> Appended {
         let mut node = decoder(&log.options, log.sent.at.as_ref());
         node.push(log.piece(until));
@@ -295,7 +295,7 @@ mod tests {
             let records = piece / line(1_767_600_000).len();
             assert!(piece > 0 && piece.is_multiple_of(line(1_767_600_000).len()));
             let latest = (sent + records as i64 - 1) * 10;
-            // Some in any case: else nothing would go on.
+            // At least one batch is always sent, to guarantee progress.
             assert!(latest <= until.max(sent * 10 + 30), "{latest} {until}");
             let answer = answer(&log, at(until));
             assert!(log.acknowledged(answer));

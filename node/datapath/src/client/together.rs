@@ -1,4 +1,4 @@
-//! What several logs have next in time, as one request.
+//! Combines the earliest records of several logs into one request.
 
 use super::Log;
 use crate::limits::{LOGS_TOGETHER, PART_BYTES, PART_EVENTS};
@@ -7,7 +7,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use threat::Timestamp;
 use threat::limits::LATE_SECONDS;
 
-/// The request, with the places of its logs; nothing where it would have one log alone.
+/// Returns the indices of the included logs and the request, or `None` unless it would include
+/// several logs.
 pub fn request(
     logs: &mut [&mut Log],
     durability: Durability,
@@ -25,7 +26,7 @@ pub fn request(
     Some((lengths.into_keys().collect(), body))
 }
 
-/// Bytes of each log that come first when all are merged by time, up to what fills a message.
+/// Merges the logs by time until a message is full, and returns the bytes to take from each.
 fn earliest(logs: &[&mut Log]) -> BTreeMap<usize, usize> {
     let head = |place: usize, nth: usize| Some((logs[place].ends.get(nth)?.begins, place, nth));
     let mut heads: BTreeSet<_> = (0..logs.len()).filter_map(|place| head(place, 0)).collect();
@@ -43,7 +44,7 @@ fn earliest(logs: &[&mut Log]) -> BTreeMap<usize, usize> {
         lengths.insert(place, length);
         match (head(place, nth + 1), begins) {
             (Some(next), _) => drop(heads.insert(next)),
-            // What it has next is not read yet, and must not come late.
+            // This log's next records are unread, so the others must not get too far ahead.
             (None, Some(last)) if !log.ended => horizon = horizon.min(last.plus_secs(LATE_SECONDS)),
             (None, _) => {}
         }
@@ -58,7 +59,7 @@ mod tests {
 
     const LINE: usize = 26;
 
-    /// A record each so many seconds.
+    /// Returns a log with one record every `every` seconds.
     fn log(every: u32, records: u32, ended: bool) -> Log {
         let mut log = Log::new("log".into(), &intake::Options::default(), Sent::default());
         let line = |n| format!("{{\"ts\":{}.0,\"a\":1}}\n", 1_767_600_000 + n * every);

@@ -1,4 +1,4 @@
-//! Events that come again, since their sender had no answer.
+//! Deduplicates events that a sender retries after a lost response.
 
 use super::{Dealing, Error};
 use crate::message::{Batch, Copies, Durability};
@@ -7,13 +7,13 @@ use threat::entity::Entity;
 use threat::{Text, ThreatClass, ThreatId};
 
 impl Dealing {
-    /// Up to where events of a source were dealt for a workload.
+    /// Returns the offset up to which a source's events were dispatched for a workload.
     fn dealt(&self, source: &str, workload: u32) -> u64 {
         let ends = self.sources.get(source).map(|source| &source.ends);
         ends.and_then(|ends| ends.get(&workload)).copied().unwrap_or_default()
     }
 
-    /// Whether some of the events were dealt before and have no verdict on disk yet.
+    /// Returns whether any of the events were already dispatched but have no durable verdict yet.
     pub(super) fn is_under_way(
         &self,
         source: &str,
@@ -32,8 +32,8 @@ impl Dealing {
         Ok(false)
     }
 
-    /// Leaves out what was judged before. What is known of it is given back, since a sender that
-    /// asks again may have asked because copies of it could not be placed.
+    /// Removes events that were already analyzed. Returns their ledger entries and findings for
+    /// replication, because the retry may be due to a replication failure.
     pub(super) fn leave_out(
         &mut self,
         (source, (from, to)): (&Text, (u64, u64)),

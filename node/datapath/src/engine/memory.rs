@@ -1,10 +1,9 @@
-//! What detection remembers of entities: taken while a workload is owned, and gone on with when one
-//! begins to be.
+//! Captures entity state while a workload is owned, and restores it on takeover.
 //!
-//! What is taken holds exactly the events that were dealt before. It is kept and sent only when all
-//! of these have their verdicts on disk, so that a restart, which leaves out what has a verdict,
-//! counts nothing twice. Events after the last checkpoint have verdicts, too, but no windows any
-//! more: a takeover forgets that it saw them.
+//! A capture reflects exactly the events dispatched before it. It is persisted and replicated only
+//! once all of those have durable verdicts, so a restart, which skips events with verdicts, counts
+//! nothing twice. Events after the last checkpoint keep their verdicts, but a takeover loses their
+//! contribution to the windows.
 
 use super::{Dealing, Error};
 use crate::carrying::Taken;
@@ -21,10 +20,10 @@ use tokio::sync::oneshot;
 use tokio::time::timeout;
 
 impl Dealing {
-    /// Takes what changed since the last time, unless that is still being sent. The first time
-    /// begins the noting of changes.
+    /// Captures the changes since the previous capture, unless that one is still being sent. The
+    /// first call starts change tracking.
     pub(super) async fn take(&mut self) -> Result<(), Error> {
-        // What waits meanwhile is bounded by the tables that it is in.
+        // Changes that accumulate meanwhile are bounded by the tables that hold them.
         let Ok(room) = self.making.taken.clone().try_reserve_owned() else { return Ok(()) };
         let mut shards = Vec::with_capacity(self.dealer.shards.len());
         for shard in &self.dealer.shards {
@@ -38,8 +37,8 @@ impl Dealing {
         Ok(())
     }
 
-    /// What this process owned last and was not given to another: also while a lease has lapsed for
-    /// a moment, since what is taken then would be lost.
+    /// Returns the workloads that this process last owned and that have not been reassigned. This
+    /// includes those with a briefly lapsed lease, whose captured changes would otherwise be lost.
     fn owned_still(&self) -> BTreeMap<u32, u64> {
         let view = &self.making.view;
         let owners = (0..view.shards()).filter_map(|shard| view.owner(shard));
@@ -49,16 +48,15 @@ impl Dealing {
         still.map(|(workload, epoch)| (*workload, *epoch)).collect()
     }
 
-    /// Looks which workloads are owned now, and goes on with what was known of the entities of
-    /// those that were not before.
+    /// Restores the entity state of newly owned workloads.
     pub(super) async fn claim(&mut self) -> Result<(), Error> {
         let acting = self.making.view.acting();
         if acting == self.claimed {
             return Ok(());
         }
-        // It may take seconds, in which what was dealt need not wait.
+        // Fetching can take seconds, and dispatched jobs need not wait for it.
         self.close().await;
-        // Nobody else had one in between that is owned under the epoch of before.
+        // An unchanged epoch means that there was no other owner in between.
         let is_new = |(workload, epoch): &(&u32, &u64)| self.owned.get(*workload) != Some(*epoch);
         let new: BTreeMap<u32, u64> = acting.iter().filter(is_new).map(|(w, e)| (*w, *e)).collect();
         if !new.is_empty() {
@@ -82,7 +80,7 @@ impl Dealing {
         Ok(())
     }
 
-    /// Hands state to the shards of its entities, and keeps what is around them.
+    /// Restores entity state into the shards and the cross-shard state.
     async fn restore(&mut self, states: Vec<EntityState>) {
         let (mut shards, mut refused) = (vec![Vec::new(); self.dealer.shards.len()], 0);
         for EntityState { kind, key, owner, bytes, .. } in states {

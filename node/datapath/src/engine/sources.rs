@@ -1,20 +1,20 @@
-//! Sources whose events came to a node, and how far they were dealt.
+//! Tracks the sources seen by a node and their dispatch offsets.
 
 use std::collections::BTreeMap;
 use threat::{SourceId, Text};
 
-/// One of them.
+/// The dispatch state of one source.
 #[derive(Debug, Default)]
 pub struct Source {
-    /// What its events bear here.
+    /// The node-local ID that its events carry.
     pub id: SourceId,
-    /// The last job when it was asked for.
+    /// The latest job at the time of its last use.
     pub job: u64,
-    /// Up to where events were dealt, by workload; what is stored may reach farther.
+    /// The dispatched offset, by workload. The stored ledger may be ahead.
     pub ends: BTreeMap<u32, u64>,
 }
 
-/// All that are remembered.
+/// A bounded table of sources with LRU eviction.
 #[derive(Debug)]
 pub struct Sources {
     room: usize,
@@ -22,28 +22,24 @@ pub struct Sources {
 }
 
 impl Sources {
-    /// Room for so many.
     pub const fn new(room: usize) -> Self {
         Self { room, all: BTreeMap::new() }
     }
 
-    /// A source that is remembered.
     pub fn get(&self, name: &str) -> Option<&Source> {
         self.all.get(name)
     }
 
-    /// The same, to be changed.
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Source> {
         self.all.get_mut(name)
     }
 
-    /// Remembers one more.
     pub fn add(&mut self, name: Text, source: Source) {
         self.all.insert(name, source);
     }
 
-    /// Forgets the one that nobody asked for longest, when there is no room for another. Each file
-    /// that a log is rotated into is a source of its own, so that there is no end of them.
+    /// Evicts the least recently used source if the table is full. Every rotated log file is a new
+    /// source, so their number is unbounded.
     pub fn make_room(&mut self) -> Option<Source> {
         if self.all.len() < self.room {
             return None;

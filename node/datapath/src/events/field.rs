@@ -1,20 +1,20 @@
-//! How single fields are written: numbers as LEB128, addresses not as texts.
+//! Compact field encodings: integers as LEB128 and addresses in binary.
 
 use super::super::limits::PART_EVENTS;
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use threat::event::{ConnState, Endpoint, Flow, Host, Origin, Position, Protocol};
 use threat::{Text, Timestamp};
 
-/// What is written by hand: fields that most events have.
+/// A common event field with a custom wire encoding.
 pub trait Field: Sized {
-    /// Appends it.
+    /// Appends the encoded value to `out`.
     fn put(&self, out: &mut Vec<u8>);
 
-    /// Takes it from the front. Nothing when the bytes are none of it.
+    /// Decodes a value from the front of the input. Returns `None` if it is malformed.
     fn get(from: &mut &[u8]) -> Option<Self>;
 }
 
-/// So many bytes from the front.
+/// Splits `count` bytes off the front of the input.
 #[inline]
 pub fn bytes_of<'a>(from: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
     let (bytes, rest) = from.split_at_checked(count)?;
@@ -22,7 +22,8 @@ pub fn bytes_of<'a>(from: &mut &'a [u8], count: usize) -> Option<&'a [u8]> {
     Some(bytes)
 }
 
-/// Seven bits a byte, the lowest first; a byte that is not the last has its highest bit set.
+/// LEB128: seven bits per byte, least significant first, with the high bit set on all but the last
+/// byte.
 impl Field for u64 {
     #[inline]
     fn put(&self, out: &mut Vec<u8>) {
@@ -49,7 +50,7 @@ impl Field for u64 {
     }
 }
 
-/// What is a smaller number, or an enum without fields, by its number.
+/// Implements `Field` for a narrower integer or a fieldless enum by mapping it to `u64`.
 macro_rules! by_number {
     ($type:ty, $number:expr, $of:expr) => {
         impl Field for $type {
@@ -78,10 +79,10 @@ by_number!(Timestamp, |t| ((t.micros() << 1) ^ (t.micros() >> 63)) as u64, |n| S
     Self::from_micros((n >> 1) as i64 ^ -((n & 1) as i64))
 ));
 
-/// All, in the order of their numbers.
+/// All protocols, indexed by their wire number.
 const PROTOCOLS: [Protocol; 4] = [Protocol::Tcp, Protocol::Udp, Protocol::Icmp, Protocol::Other];
 
-/// A protocol's place in [`PROTOCOLS`]; another one does not compile until it is in both.
+/// Returns the index in [`PROTOCOLS`]. A new protocol must be added in both places.
 fn number_of(protocol: &Protocol) -> u64 {
     match protocol {
         Protocol::Tcp => 0,
@@ -174,7 +175,7 @@ impl Field for Host {
                 let octets: [u8; 16] = bytes_of(from, 16)?.try_into().ok()?;
                 Some(Self::Ip(Ipv6Addr::from(octets).into()))
             }
-            // Not taken as it is: one machine must not have two keys.
+            // Parse the name again, so that one host cannot have two keys.
             NAME => Some(Self::parse(&Text::get(from)?)),
             _ => None,
         }
@@ -185,7 +186,7 @@ const NAME: u8 = 0;
 const V4: u8 = 4;
 const V6: u8 = 6;
 
-/// Structs, field by field. One that gets another field does not compile until it is here.
+/// Implements `Field` for a struct, field by field. Omitting a field is a compile error.
 macro_rules! by_fields {
     ($type:ty { $($field:ident),* }) => {
         impl Field for $type {

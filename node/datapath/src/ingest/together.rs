@@ -1,8 +1,8 @@
-//! Ingests records of several sources at once. Each owner gets one message, judges its events in
-//! the order of their time and writes to its disk once, however often the logs take turns.
+//! Ingests records of several sources in one request. Each owner receives one message, analyzes its
+//! events in time order and commits once, however finely the logs are interleaved.
 //!
-//! It is tried once, and acknowledged whole or not at all. A sender without an acknowledgement
-//! comes again with each source by itself, which waits for owners and works with older nodes.
+//! The request is attempted once and acknowledged in full or not at all. On failure the sender
+//! retries each source separately, which waits for owners and is compatible with older nodes.
 
 use super::{Decoded, Ingest, Message, appended, check_names, portions, share};
 use crate::limits::{APPEND_TIME, MESSAGE_BYTES, MESSAGE_WEIGHT, PART_EVENTS};
@@ -15,11 +15,11 @@ use std::sync::Arc;
 use threat::Text;
 use tokio::time::timeout;
 
-/// Events of a source by the node that judged them.
+/// A source's event count, by the node that analyzed the events.
 type JudgedBy = BTreeMap<u64, u64>;
 
 impl Ingest {
-    /// Decodes the records of all sources, and has their events judged.
+    /// Decodes the records of all sources and has their events analyzed.
     pub async fn append_together(
         self: &Arc<Self>,
         sender: &str,
@@ -81,7 +81,7 @@ impl Ingest {
     }
 }
 
-/// The events of each source, if all fit into one message whoever owns them.
+/// Decodes each source. Fails unless all events would fit into a single message to one owner.
 fn decoded(pieces: Vec<Piece>, mut bytes: &[u8]) -> Result<Vec<(Text, Decoded)>, String> {
     check_names(pieces.iter().map(|piece| &piece.source))?;
     let too_much = || "this is too much for one message: send each source by itself".to_owned();

@@ -1,10 +1,10 @@
-//! Threats of accounts, whose events lie at the hosts of several owners.
+//! Tests findings on accounts, whose events span hosts with different owners.
 
 use super::*;
 use sharing::Found;
 use threat::entity::Entity;
 
-/// A threat of an account.
+/// Returns an insider misuse finding on an account.
 pub fn misuse() -> threat::Threat {
     let (entity, class) = (Entity::User("ann".into()), threat::ThreatClass::InsiderMisuse);
     let seen = threat::Timestamp::from_micros(5);
@@ -30,7 +30,7 @@ pub fn misuse() -> threat::Threat {
 async fn verdicts_on_an_account_add_up_and_those_that_come_again_add_nothing() {
     let world = World::new(&[(1, "eu")]);
     let node = world.start(1).await;
-    // What an owner of the workload found in a job that goes up to `end`.
+    // Merges an owner's hits from a job that ends at `end`, and returns the total.
     let counted = async |workload: u32, offsets: &[u64], end: u64| {
         let threat = misuse();
         let found = |offset: &u64| Found { threat: threat.id, workload, offset: *offset };
@@ -39,14 +39,14 @@ async fn verdicts_on_an_account_add_up_and_those_that_come_again_add_nothing() {
         node.threats.fold(records).await.unwrap();
         node.threats.get(threat.id).unwrap().verdicts()
     };
-    // Its events lie at the hosts of several owners.
+    // The account's events span several workloads.
     assert_eq!(counted(1, &[10, 20], 100).await, 2);
     assert_eq!(counted(2, &[30], 100).await, 3);
     assert_eq!(counted(7, &[40, 50], 200).await, 5);
-    // A later owner judges again what was not acknowledged, and then together with more.
+    // A new owner analyzes the unacknowledged events again, first alone and then with more.
     assert_eq!(counted(1, &[10, 20], 100).await, 5);
     assert_eq!(counted(1, &[10, 20, 99, 100, 130], 200).await, 7, "up to 100 it is known");
-    // The former one goes on from there when it owns them again.
+    // The previous owner continues from there when it regains the workload.
     assert_eq!(counted(1, &[250], 300).await, 8);
     assert_eq!(counted(2, &[30, 150], 300).await, 9);
     node.kill().await;

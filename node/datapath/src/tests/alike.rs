@@ -1,4 +1,4 @@
-//! `detect` and a node find the same in the same log: one detection, and the same way into it.
+//! Tests that `detect` and a cluster produce the same findings for the same log.
 
 use super::conn::{Conn, HEADER};
 use super::*;
@@ -9,10 +9,10 @@ use learning::{CLASS_MIN_ROWS, Settings};
 use std::path::Path;
 use threat::{Example, Threat, ThreatClass, ThreatId};
 
-/// Threats by id, with the examples that are kept of them.
+/// Findings by ID, with their stored examples.
 type Found = BTreeMap<ThreatId, (Threat, Vec<Example>)>;
 
-/// Of a batch each owner gets a part, in which an event has another place.
+/// Clears event indices, which differ because each owner receives only part of a batch.
 fn without_place(mut examples: Vec<Example>) -> Vec<Example> {
     examples.iter_mut().for_each(|example| example.verdict.event = 0);
     examples
@@ -22,7 +22,7 @@ fn options() -> intake::Options {
     intake::Options { reference_year: 2026, ..intake::Options::default() }
 }
 
-/// Over three hours of an office with port scans, and a host that calls its controller every four
+/// Generates over three hours of office traffic with port scans and a host that beacons every four
 /// minutes.
 fn connections() -> String {
     let log = Conn::log(7, 2.0, true, 6_000);
@@ -69,7 +69,7 @@ async fn by_nodes(logs: &[PathBuf], bundle: Arc<Bundle>, nodes: &[(u64, &str)]) 
         running.push(world.start(*node).await);
     }
     let fabric = world.fabric(&Identity::operator("acme", "me").unwrap());
-    // The second time nothing is left to be judged.
+    // The second pass has nothing left to analyze.
     for _ in 0..2 {
         let (nodes, patience) = (vec!["1".to_owned()], Duration::from_secs(12));
         let mut entrance = Entrance::new(&fabric, nodes, Durability::Local, patience);
@@ -117,14 +117,15 @@ async fn a_node_finds_what_detect_finds_in_the_same_log() {
             assert!(wanted.values().any(|(t, _)| t.class == *class), "{name}: {class:?}");
         }
         assert_eq!(by_nodes(&log, Arc::clone(&bundle), &alone).await, wanted, "{name}");
-        // What many hosts do to one account is seen in parts by the owners of those hosts.
+        // Each owner sees only its own hosts' part of an attack on one account, so only the flow
+        // log must match.
         if name == "conn.log" {
             assert_eq!(by_nodes(&log, Arc::clone(&bundle), &three).await, wanted, "three nodes");
         }
     }
 }
 
-/// What two sensors saw of one host is judged together, as `detect` does it.
+/// Events that two sensors recorded for one host are analyzed together, as in `detect`.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_cluster_finds_what_detect_finds_in_the_logs_of_two_sensors() {
     let folder = tempfile::tempdir().unwrap();
@@ -133,7 +134,7 @@ async fn a_cluster_finds_what_detect_finds_in_the_logs_of_two_sensors() {
     let logs = ["one.log", "other.log"].map(|name| folder.path().join(name));
     let mut parts = [HEADER.to_owned(), HEADER.to_owned()];
     for (n, line) in (0_u64..).zip(text[HEADER.len()..].lines()) {
-        // Now one of them sees a flow, now the other.
+        // Assign each flow to a random sensor.
         let part = &mut parts[(threat::entropy::mix64(n) % 2) as usize];
         part.push_str(line);
         part.push('\n');

@@ -1,4 +1,4 @@
-//! Copies of what was judged, as messages.
+//! Tests the encoding of verdict copies.
 
 use super::super::copies::frames;
 use super::super::message::Copies;
@@ -6,7 +6,7 @@ use super::accounts::misuse;
 use cluster::fabric::limits::FRAME_BYTES;
 use regions::threats::{Count, Record};
 
-/// Whoever names many long targets must not keep copies from being placed.
+/// An attacker must not be able to block replication with many long target names.
 #[test]
 fn threats_with_long_targets_fit_into_frames() {
     let mut threat = misuse();

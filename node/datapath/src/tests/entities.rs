@@ -1,4 +1,4 @@
-//! Entities' state that outlives its owner.
+//! Tests that entity state survives the loss of its owner.
 
 use super::*;
 use crate::carrying::fitting;
@@ -13,17 +13,17 @@ use std::time::Instant;
 use store::EntityState;
 use threat::Verdict;
 
-/// Often enough for a test.
+/// A checkpoint interval that elapses during a test.
 const OFTEN: Duration = Duration::from_millis(100);
 
-/// Not within a test.
+/// A checkpoint interval that never elapses during a test.
 const NEVER: Duration = Duration::from_secs(3_600);
 
-/// Events before the end, of which every third is of the host that guesses.
+/// The events sent before the failure. Every third is from the brute-forcing host.
 const BEFORE: usize = 600;
 
-/// What detection saw of the last event: failures of its source within an hour, how often the
-/// source did this before, and its tokens; and the verdict.
+/// The features and verdict of the last event: its source's failures in the past hour, its repeat
+/// count and its history length.
 #[derive(Clone, Debug, Default, PartialEq)]
 struct Last {
     failures: f32,
@@ -51,7 +51,7 @@ impl Watch for Eye {
 }
 
 impl World {
-    /// Three nodes in two regions, of which the first owns all.
+    /// Creates three nodes in two regions, with node 1 owning all workloads.
     fn owned_by_one() -> Self {
         let world = Self::new(&[(1, "eu"), (2, "us"), (3, "us")]);
         let mut known = world.log.0.lock().unwrap();
@@ -61,7 +61,7 @@ impl World {
         world
     }
 
-    /// Waits until what others have of node 1 was taken after this.
+    /// Waits until the replicas hold a checkpoint of node 1 that was captured after `at`.
     async fn carried_after(&self, at: Instant) {
         for _ in 0..1_000 {
             if self.log.0.lock().unwrap().sent.get(&1).is_some_and(|taken| *taken > at) {
@@ -78,7 +78,8 @@ impl World {
         ask(&fabric, &peer, &message, KEEP_TIME).await.unwrap()
     }
 
-    /// Of the nodes of the other region the one that was sent the guessing host's state, or not.
+    /// Returns the node in the other region that holds the brute-forcing host's state, or the one
+    /// that does not.
     async fn holds(&self, wanted: bool) -> u64 {
         let host = threat::Host::parse("10.1.0.7");
         let workload = threat::entity::Entity::Host(host).id().shard(SHARDS) as u32 / 4;
@@ -94,12 +95,13 @@ impl World {
     }
 }
 
-/// What becomes of the owner before the last event.
+/// The fate of the owner before the last event.
 #[derive(Clone, Copy, Debug, PartialEq)]
 enum Then {
     GoesOn,
     Restarts,
-    /// It ends, and one of the other region takes over; which was sent the state, or was not.
+    /// The owner dies and a node in the other region takes over. `sent` is whether that node was
+    /// the replica.
     Ends {
         sent: bool,
     },
@@ -150,7 +152,7 @@ async fn last_event(every: Duration, then: Then) -> Last {
 #[tokio::test(flavor = "multi_thread")]
 async fn who_goes_on_with_entities_judges_as_the_former_owner_would_have() {
     let usual = last_event(OFTEN, Then::GoesOn).await;
-    // sshd's lines of one second are one attempt.
+    // The sshd lines within one second count as one attempt.
     assert!(usual.failures > 50.0 && usual.repeats >= 200 && usual.tokens > 0, "{usual:?}");
     for then in [Then::Restarts, Then::Ends { sent: true }, Then::Ends { sent: false }] {
         assert_eq!(last_event(OFTEN, then).await, usual, "{then:?}");
@@ -159,7 +161,7 @@ async fn who_goes_on_with_entities_judges_as_the_former_owner_would_have() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn without_checkpoints_entities_are_forgotten() {
-    // Or else the test above would say nothing.
+    // Negative control for the test above.
     for then in [Then::Restarts, Then::Ends { sent: true }] {
         let last = last_event(NEVER, then).await;
         assert_eq!((last.failures, last.repeats, last.tokens), (1.0, 0, 0), "{then:?}");
@@ -170,7 +172,7 @@ async fn without_checkpoints_entities_are_forgotten() {
 async fn operators_are_told_nothing_of_entities() {
     let world = World::owned_by_one();
     let node = world.start(1).await;
-    // It answers from then on.
+    // Wait until the node serves requests.
     assert!(world.send(&log(3), &[1], Durability::Local, &mut Sent::default()).await);
     let fabric = world.fabric(&Identity::operator("acme", "me").unwrap());
     let peer = Peer { node: 1, region: String::new(), address: "1".into() };

@@ -1,4 +1,4 @@
-//! What nodes counted by hour: told to others, and forecast from.
+//! Tests the replication of hourly counts and the forecasts made from them.
 
 use super::*;
 use crate::hours::{Counted, history};
@@ -8,7 +8,7 @@ use actors::response::forecaster::{Hours, Wanted};
 use cluster::fabric::Lane;
 use forecast::{Measure, Subject};
 
-/// 10 January 2026, 10 o'clock, in hours since the epoch.
+/// 2026-01-10 10:00, in hours since the epoch.
 const HOUR: i64 = 491_122;
 
 #[tokio::test(flavor = "multi_thread")]
@@ -25,7 +25,7 @@ async fn what_nodes_counted_reaches_one_that_was_not_there_and_replays_count_onc
     let view: Arc<dyn ClusterView> = Arc::new(View { me: 9, log: world.log.clone() });
     let counted = Counted::of(&store, &fabric, &view, Threads::default());
     for _ in 0..2 {
-        // The second time there is nothing to be learnt.
+        // The second round has nothing to pull.
         counted.learn().await;
     }
     let history = history(&store, i64::MIN).unwrap();

@@ -1,5 +1,5 @@
-//! What ledgers say when senders come again and owners change: each range its true count, whatever
-//! got lost on the way.
+//! Tests that each ledger range has the correct count despite retries, owner changes and lost
+//! messages.
 
 use super::*;
 use crate::keeper::Job;
@@ -8,19 +8,19 @@ use proptest::prelude::*;
 use store::Commit;
 use store::sim::SimDisk;
 
-/// Nodes, each with a disk.
+/// The number of nodes, each with its own disk.
 const NODES: usize = 4;
 
-/// Events of a batch, and batches of a message.
+/// Events per batch. A message has three batches.
 const BATCH: u64 = 2;
 const PART: u64 = 3 * BATCH;
 
-/// The workload that is looked at; events of others lie between its own.
+/// The workload under test. Its events are interleaved with those of others.
 const WORKLOAD: u32 = 3;
 
 struct Log {
     ledgers: Vec<Ledger>,
-    /// Whether an event is of the workload.
+    /// A bit mask of the events that belong to the workload.
     own: u64,
 }
 
@@ -29,7 +29,7 @@ impl Log {
         (from..to).filter(|n| self.own >> n & 1 == 1).count() as u64
     }
 
-    /// A node judges a message, as the engine deals it; gives the copies for others.
+    /// Analyzes a message on `node` as the engine would, and returns the entries to replicate.
     fn judge(&self, node: usize, (from, to): (u64, u64)) -> Vec<LedgerEntry> {
         let ledger = &self.ledgers[node];
         let known = ledger.end(WORKLOAD, "log").unwrap();
@@ -49,7 +49,7 @@ impl Log {
     }
 }
 
-/// A job of the events of one message, and what it gave.
+/// Returns the job for one message and its resulting record.
 fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, Record) {
     let judged = Accounted {
         source: threat::SourceId(0),
@@ -72,7 +72,7 @@ fn job(range: (u64, u64), events: Vec<(u32, u64)>) -> (Job, Record) {
     (job, Record { accounted: vec![judged], ..Record::default() })
 }
 
-/// Adds what a job has judged to a ledger.
+/// Commits a job's entries to a ledger.
 fn add(ledger: &Ledger, job: &Job, record: &Record) -> Vec<LedgerEntry> {
     let writing = ledger.writing();
     let ledger = writing.added(job, &record.accounted).unwrap();
@@ -80,7 +80,7 @@ fn add(ledger: &Ledger, job: &Job, record: &Record) -> Vec<LedgerEntry> {
     ledger
 }
 
-/// A node judges what a former owner judged, while the former owner's copies come late.
+/// A previous owner's copies arrive while the new owner analyzes the same events.
 #[test]
 fn copies_come_while_the_same_events_are_judged() {
     let ledger = Ledger::new(Arc::new(Store::with_backend(SimDisk::new(1).backend()).unwrap()));
@@ -106,8 +106,8 @@ fn copies_come_while_the_same_events_are_judged() {
 }
 
 proptest! {
-    /// Each step, the log is a bit longer, somebody owns the workload, some nodes hear of what it
-    /// judges, and its sender may hear that it did.
+    /// In each step the log grows, some node owns the workload, some peers receive its copies, and
+    /// the sender may receive the acknowledgement.
     #[test]
     fn a_range_counts_its_events_whoever_judged_them(
         own: u64,
@@ -128,7 +128,7 @@ proptest! {
                 let copies = (range.0 < to).then(|| log.judge(owner, range))?;
                 let others = (0..NODES).filter(|n| *n != owner && hears[part % 4] >> n & 1 == 1);
                 let kept = others.map(|n| log.ledgers[n].keep(copies.clone()).unwrap()).count();
-                // The next message waits for the answer to this one.
+                // The next message is only sent once this one is acknowledged.
                 (kept > 0).then_some(to)
             });
             let kept = kept.last();

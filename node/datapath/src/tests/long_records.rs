@@ -1,8 +1,8 @@
-//! Records that hardly fit into a request, or not at all.
+//! Tests records near and above the request size limit.
 
 use super::*;
 
-/// A login with so many bytes in the place of a user's name.
+/// Returns a failed login with a user name of `bytes` bytes.
 fn record(n: usize, bytes: usize) -> String {
     let user = "x".repeat(bytes);
     format!(
@@ -13,11 +13,11 @@ fn record(n: usize, bytes: usize) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_log_with_long_records_is_taken_to_its_end() {
     let world = World::new(&[(1, "eu"), (2, "eu")]);
-    // All of it goes over the network to its owner.
+    // Force all events over the network.
     world.log.0.lock().unwrap().owners.values_mut().for_each(|owner| *owner = 2);
     let nodes = [world.start(1).await, world.start(2).await];
-    // More than a request holds before a batch is full, two that are too long in one, and one that
-    // is longer than any request, amidst and at the end.
+    // Covers records that fill a request before a batch is full, two oversized records in one
+    // request, and records larger than any request, in the middle and at the end.
     let sizes = [vec![20_000; 300], vec![600_000, 4, 1_500_000, 4], vec![5_000_000, 4, 3_000_000]];
     let log: String = sizes.concat().iter().enumerate().map(|(n, size)| record(n, *size)).collect();
     for log in [log.as_str(), log.trim_end(), &log[log.len() - 3_000_050..]] {
@@ -40,7 +40,8 @@ async fn a_log_with_long_records_is_taken_to_its_end() {
     }
 }
 
-/// A line of a few kilobytes of which a megabyte is kept: each member has the long name around it.
+/// Returns a line of a few kilobytes that parses to a megabyte, because every member inherits the
+/// long parent key.
 fn named(n: usize) -> String {
     let around = "x".repeat(1_000);
     let members: Vec<String> = (0..900).map(|m| format!("\"{m}\":1")).collect();

@@ -1,4 +1,4 @@
-//! Findings of other nodes: explained to operators, and learnt from once they are classified.
+//! Tests explaining another node's findings and learning from their labels.
 
 use super::*;
 use crate::feedback::Teaching;
@@ -10,7 +10,7 @@ use pipeline::recorder::Bundles;
 use pipeline::testing::trained;
 use threat::Classification;
 
-/// Flows of which one host tries many ports of another, as Zeek writes them.
+/// Returns a Zeek connection log of a port scan.
 fn scan() -> Vec<u8> {
     let mut text = String::from(
         "#separator \\x09\n#unset_field\t-\n#path\tconn\n#fields\tts\tuid\tid.orig_h\tid.orig_p\t\
@@ -38,7 +38,7 @@ async fn a_finding_of_another_node_is_explained_and_its_label_teaches() {
     }
     let record = records.iter().find(|r| r.entity.to_string() == "10.0.0.7").unwrap().clone();
     let id = record.id;
-    // Whoever judged it explains it.
+    // The node that produced the finding explains it.
     let operator = world.fabric(&Identity::operator("acme", "me").unwrap());
     let mut explained = Vec::new();
     for node in ["1", "2"] {
@@ -49,7 +49,7 @@ async fn a_finding_of_another_node_is_explained_and_its_label_teaches() {
         explained.extend(some);
     }
     assert!(!explained.is_empty() && explained.iter().all(|one| one.holds()), "{explained:?}");
-    // A node that judged nothing of it hears that it is a false positive, and learns from that.
+    // A node that saw none of the events learns from the false positive label.
     let store = Arc::new(world.store(9));
     let fabric = world.fabric(&Identity::node("acme", "ap", "n-9").unwrap());
     fabric.is_node(9);
@@ -93,7 +93,7 @@ async fn a_finding_of_another_node_is_explained_and_its_label_teaches() {
     assert_eq!((labels.len(), labels[0].finding), (1, id));
     assert!(!labels[0].examples.is_empty());
     assert_eq!(host.untaught().unwrap().id(), bundle.id());
-    // The label is taken back.
+    // Remove the label.
     threats.fold(vec![classified(None, 2)]).await.unwrap();
     assert!(uses(false).await.is_empty());
     running.abort();

@@ -1,12 +1,12 @@
-//! Several logs in one request.
+//! Tests requests that carry several logs.
 
 use super::*;
 use crate::client::{self, Entrance};
 
 const SOURCES: [&str; 3] = ["a", "b", "c"];
 
-/// Sends logs that take turns every few seconds, and ends node 2 after so many turns. Gives the
-/// turns that it took.
+/// Sends logs that interleave every few seconds, killing node 2 after `dies_after` rounds. Returns
+/// the number of rounds.
 async fn turns(dies_after: Option<usize>) -> usize {
     let world = World::new(&[(1, "eu"), (2, "eu"), (3, "eu")]);
     let (one, mut two) = (world.start(1).await, Some(world.start(2).await));

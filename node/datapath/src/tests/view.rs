@@ -1,19 +1,19 @@
-//! The cluster around the nodes of a test.
+//! A fake cluster view for tests.
 
 use super::*;
 use cluster::topology::{Owner, Peer};
 use std::time::Instant;
 
-/// Who owns each workload, and which nodes there are: what the control log says elsewhere.
+/// Membership and workload ownership, standing in for the control log.
 #[derive(Default)]
 pub(super) struct Known {
     pub(super) owners: BTreeMap<u32, u64>,
     pub(super) nodes: BTreeMap<u64, String>,
-    /// How often owners changed.
+    /// The number of ownership changes.
     pub(super) epoch: u64,
-    /// The other region of all workloads.
+    /// The failover region of all workloads.
     pub(super) failover: String,
-    /// When that was taken which others have of each node's workloads.
+    /// The capture time of each node's last replicated checkpoint.
     pub(super) sent: BTreeMap<u64, Instant>,
 }
 

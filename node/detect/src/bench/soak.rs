@@ -1,6 +1,6 @@
-//! The soak: a source faster than the engine for as long as wanted, with broken lines in it. Its
-//! law: nothing is lost or counted twice, reading is held back, and memory stays flat once all
-//! tables are full.
+//! Soak test. A source that outpaces the engine produces lines, some malformed, for a configured
+//! duration. The test checks that no line is lost or counted twice, that backpressure is applied,
+//! and that memory stays flat once all tables are full.
 
 use super::Error;
 use crate::{Progress, Request, run as detect};
@@ -21,61 +21,60 @@ use traffic::throughput::{Throughput, throughput};
 use traffic::writers::zeek_tsv::ZeekTsv;
 use traffic::writers::{Log, Writer as _};
 
-/// One line in so many is no record.
+/// One in this many lines is malformed.
 const BROKEN_EVERY: u64 = 1_000;
 
-/// Lines made at a time: few enough that the end of the soak is not waited for.
+/// Lines generated per refill. Small enough that the soak ends promptly.
 const LINES_AT_ONCE: u64 = 2_000;
 
-/// Time between two looks at memory.
+/// Interval between memory samples.
 const LOOK_EVERY: Duration = Duration::from_secs(2);
 
-/// Growth that is no leak: allocators round, and tables differ a little in size.
+/// Relative memory growth that is not considered a leak: allocators round up, and table sizes vary
+/// slightly.
 const GROWTH_ALLOWED: f64 = 0.05;
 
-/// What to soak with.
+/// Soak test parameters.
 #[derive(Clone, Debug)]
 pub struct Soak {
-    /// How long lines come.
+    /// Time during which the source produces lines.
     pub lasts: Duration,
-    /// Different sources.
+    /// Number of distinct source addresses.
     pub entities: u32,
-    /// Sources that are active again and again.
+    /// Number of sources that are repeatedly active.
     pub hot: u32,
-    /// Seed of all.
     pub seed: u64,
 }
 
-/// One look at the run.
+/// A sample of the progress and memory use of a soak test.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Look {
-    /// When, since the start.
+    /// Time since the start.
     pub at: Duration,
-    /// Events judged by then.
+    /// Events scored so far.
     pub events: u64,
-    /// Times that reading was held back by then.
+    /// Number of times that backpressure has paused reading so far.
     pub held_back: u64,
     /// Resident memory in MiB.
     pub memory: f64,
 }
 
-/// What became of it.
+/// Soak test results.
 #[derive(Clone, Debug, Default)]
 pub struct Soaked {
-    /// Lines written, the broken ones and the header among them.
+    /// Lines written, including malformed lines and the header.
     pub lines: u64,
-    /// Broken lines among them.
+    /// Malformed lines written.
     pub broken: u64,
-    /// What intake counted.
+    /// Line counts reported by the parsers.
     pub counts: IntakeCounts,
-    /// Verdicts.
     pub verdicts: u64,
-    /// All looks, in order.
+    /// All samples, in chronological order.
     pub looks: Vec<Look>,
 }
 
 impl Soaked {
-    /// Median memory of the looks in a share of the run, in MiB.
+    /// Returns the median memory, in MiB, between the fractions `from` and `to` of the run.
     fn memory(&self, from: f64, to: f64) -> f64 {
         let part = |share: f64| (self.looks.len() as f64 * share) as usize;
         let looks = self.looks.get(part(from)..part(to)).unwrap_or_default();
@@ -84,12 +83,13 @@ impl Soaked {
         all.get(all.len() / 2).copied().unwrap_or(f64::NAN)
     }
 
-    /// Memory in the second fifth, when all tables are full, and in the last, in MiB.
+    /// Returns the median memory, in MiB, of the second fifth of the run (when all tables are full)
+    /// and of the last fifth.
     pub fn growth(&self) -> (f64, f64) {
         (self.memory(0.2, 0.4), self.memory(0.8, 1.0))
     }
 
-    /// What does not hold of what must.
+    /// Returns a description of each violated invariant.
     pub fn problems(&self) -> Vec<String> {
         let mut problems = Vec::new();
         let counts = &self.counts;
@@ -107,7 +107,7 @@ impl Soaked {
             problems.push("reading was never held back: the source was too slow".into());
         }
         let (early, late) = self.growth();
-        // A soak too short to compare has shown nothing.
+        // A soak that is too short for the comparison proves nothing, so it fails too.
         if late.is_nan() || early.is_nan() || late > early * (1.0 + GROWTH_ALLOWED) {
             problems.push(format!("memory grew from {early:.0} to {late:.0} MiB"));
         }
@@ -142,17 +142,18 @@ impl fmt::Display for Soaked {
     }
 }
 
-/// Soaks, keeping its state in `folder`; `show` is told every look.
+/// Runs the soak test with its state in `dir`, calling `on_sample` for every sample.
 ///
 /// # Errors
-/// When the run ends early.
+/// Fails if the run ends early.
 pub async fn run(soak: &Soak, folder: &Path, mut show: impl FnMut(Look)) -> Result<Soaked, Error> {
     let (over, lines, broken) = <(Arc<AtomicBool>, Arc<AtomicU64>, Arc<AtomicU64>)>::default();
     let source = Source::new(soak, [&lines, &broken].map(Arc::clone), Arc::clone(&over))?;
     let mut request =
         Request::new(Vec::new(), Arc::new(RuleSet::load(true, &[]).0), Budget::PerMillion(10.0));
     request.readers.push(("soak".into(), Box::new(source)));
-    // As a log without an end is watched: threats close, positions are kept.
+    // Run in follow mode, as for an endless log: findings are closed and read positions are
+    // persisted.
     request.follow = true;
     request.state = Some(folder.join("soak.redb"));
     let (_stop, stopped) = watch::channel(false);
@@ -196,7 +197,7 @@ pub async fn run(soak: &Soak, folder: &Path, mut show: impl FnMut(Look)) -> Resu
     Ok(Soaked { lines, broken, counts, verdicts, looks })
 }
 
-/// Makes lines as fast as they are taken.
+/// A reader that generates lines as fast as they are consumed.
 struct Source {
     records: Throughput,
     writer: ZeekTsv,

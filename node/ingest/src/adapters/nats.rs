@@ -1,4 +1,4 @@
-//! A consumer of NATS JetStream, whose requests are messages of NATS themselves.
+//! A NATS JetStream pull consumer, built on the JetStream API's plain NATS requests.
 
 use crate::nats::Settings;
 use async_nats::{Client, ConnectOptions, StatusCode, Subscriber};
@@ -13,31 +13,31 @@ use tokio::time::timeout;
 /// Messages that are analyzed together. A consumer allows 1,000 unacknowledged ones by default.
 const MESSAGES: usize = 1_000;
 
-/// Bytes of them.
+/// The total size of those messages.
 const BYTES: usize = 8 << 20;
 
-/// How long a request waits for messages at the server, and how often that says that it does.
+/// The time a pull request stays open at the server. The server sends heartbeats meanwhile.
 const WAITS: Duration = Duration::from_secs(30);
 const HEARTBEAT: Duration = Duration::from_secs(3);
 
-/// After so long without a word the request is lost, with the server that had it.
+/// The silence after which a pull request is considered lost with its server.
 const SILENCE: Duration = Duration::from_secs(8);
 
-/// How long the server may take to confirm acknowledgements.
+/// The time the server has to confirm acknowledgements.
 const CONFIRM_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// JetStream's error code for a message that is not in the stream.
 const NO_MESSAGE_FOUND: u64 = 10_037;
 
-/// After so long without a word of it, a message is handed to somebody else: an owner that failed
-/// is replaced several times over.
+/// The time after which an unacknowledged message is redelivered. It covers several owner
+/// failovers.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// A place in a stream that NATS remembers.
+/// A durable consumer of a stream.
 pub struct Consumer {
     client: Client,
     stream: String,
-    /// Where requests for messages go, and where messages come.
+    /// The subject for pull requests. Messages arrive under `inbox`.
     next: String,
     inbox: String,
     messages: Subscriber,
@@ -46,10 +46,10 @@ pub struct Consumer {
 }
 
 impl Consumer {
-    /// The one of these settings; it is made if there is none.
+    /// Connects to the configured consumer, creating it if necessary.
     ///
     /// # Errors
-    /// Why not, in words.
+    /// Returns a description of the failure.
     pub async fn open(settings: &Settings) -> Result<Self, String> {
         let mut options = ConnectOptions::new().name("watchfire");
         if let Some(file) = &settings.credentials {
@@ -86,7 +86,7 @@ impl Consumer {
     /// the caller is busy, and the server would deliver them a second time.
     ///
     /// # Errors
-    /// Why there are no more on this connection; those that were not acknowledged come again.
+    /// Fails if the connection is unusable. Unacknowledged messages are redelivered.
     pub async fn next(&mut self) -> Result<Vec<Message>, String> {
         let available = json!({ "batch": MESSAGES, "max_bytes": BYTES, "no_wait": true });
         // Without `max_bytes`, so that a larger message cannot block the stream.
@@ -193,9 +193,9 @@ fn check(response: Value) -> Result<Value, String> {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(from = "(u64, u64)", into = "(u64, u64)")]
 pub struct MessageId {
-    /// Its sequence number in the stream.
+    /// The sequence number in the stream.
     pub sequence: u64,
-    /// When it was stored. A stream that is created again reuses sequence numbers.
+    /// The time it was stored. A recreated stream reuses sequence numbers.
     nanos: u64,
 }
 
@@ -215,12 +215,10 @@ impl From<MessageId> for (u64, u64) {
 pub struct Message(async_nats::Message);
 
 impl Message {
-    /// Returns its content.
     pub fn payload(&self) -> &[u8] {
         &self.0.payload
     }
 
-    /// Returns its identity.
     pub fn id(&self) -> MessageId {
         self.delivery().unwrap_or_default().1
     }

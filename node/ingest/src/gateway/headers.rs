@@ -11,12 +11,12 @@ use threat::lock;
 /// A sender may never repeat a header, so it is stored for longer than any file is written.
 const LIFETIME: Duration = Duration::from_secs(10 * 365 * 24 * 3_600);
 
-/// How often a node asks the others for headers that it missed while it was down or cut off.
+/// The interval at which a node fetches headers that it missed while down or partitioned.
 const REFRESH_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Loads and stores the headers of sources.
 pub(super) struct HeaderStore {
-    /// When each source's headers were last compared with those of other nodes.
+    /// The time each source's headers were last compared with those of other nodes.
     refreshed: Mutex<BTreeMap<String, Duration>>,
     updates: Semaphores,
 }

@@ -1,9 +1,9 @@
 //! Assigns requests their positions in the data path's byte streams.
 //!
-//! The data path skips events whose offset lies before the end of what it has analyzed of their
-//! stream. That makes it safe to send a request again at the same position. It also means that
-//! nothing else may follow in a stream until the request is complete. Streams are reused, because
-//! each leaves entries in the ledger; a sender has as many as it has concurrent requests.
+//! The data path skips events that lie before a stream's analyzed offset. That makes it safe to
+//! send a request again at the same position. It also means that nothing else may follow in a
+//! stream until the request is complete. Streams are reused, because each leaves entries in the
+//! ledger; a sender has as many as it has concurrent requests.
 
 use host::entropy::secret;
 use serde::{Deserialize, Serialize};

@@ -19,7 +19,7 @@ use tokio::time::{interval, sleep};
 
 const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
-/// How often the server hears that a batch is still being analyzed.
+/// The interval at which the server is notified that a batch is still in progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Batches that a reader remembers as complete, so that it need not replay them.

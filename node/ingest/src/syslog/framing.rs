@@ -1,18 +1,18 @@
-//! Where a syslog message ends in a stream: its length stands before it, or a line feed behind it
-//! (RFC 6587, 3.4). Senders do one or the other, and say not which.
+//! Splits a syslog stream into messages, which are either length-prefixed or newline-terminated
+//! (RFC 6587, 3.4). Senders do not announce their choice.
 
-/// A longer message is left out and counted.
+/// Longer messages are dropped and counted.
 const MESSAGE_BYTES: usize = 64 << 10;
 
-/// Digits of a length at most.
+/// The most digits in a length prefix.
 const DIGITS: usize = 7;
 
-/// Finds the messages of one connection.
+/// Splits one connection's stream into messages.
 #[derive(Default)]
 pub struct Framing {
-    /// The beginning of a message.
+    /// The start of an incomplete message.
     rest: Vec<u8>,
-    /// Of a message that is too long.
+    /// The remainder of an oversized message to discard.
     skips: Skips,
     too_long: u64,
 }
@@ -21,13 +21,13 @@ pub struct Framing {
 enum Skips {
     #[default]
     Nothing,
-    /// So many bytes.
+    /// This many bytes.
     Bytes(usize),
-    /// Up to the next line feed.
+    /// Everything up to the next newline.
     Line,
 }
 
-/// Where a message is, and where the next one begins; or that more has to come.
+/// The result of looking for the next message in the buffer.
 enum Frame {
     Whole { from: usize, to: usize, next: usize },
     TooLong(Skips),
@@ -35,7 +35,7 @@ enum Frame {
 }
 
 impl Framing {
-    /// Takes what was read, and gives all messages that are whole now, each as one line.
+    /// Appends bytes and returns all complete messages, one per line.
     pub fn push(&mut self, bytes: &[u8]) -> Vec<u8> {
         self.rest.extend_from_slice(bytes);
         let (mut lines, mut at) = (Vec::new(), 0);
@@ -67,12 +67,12 @@ impl Framing {
         Some(lines)
     }
 
-    /// How many messages were too long since this was asked last.
+    /// Returns and resets the number of oversized messages.
     pub fn too_long(&mut self) -> u64 {
         std::mem::take(&mut self.too_long)
     }
 
-    /// Goes on after a message that is too long; gives the bytes that are left out.
+    /// Discards the rest of an oversized message and returns the bytes skipped.
     fn skip(&mut self, at: usize) -> usize {
         let rest = &self.rest[at..];
         match self.skips {
@@ -93,10 +93,11 @@ impl Framing {
     }
 }
 
-/// The length that stands before a message, with its own digits and the space.
+/// Parses a length prefix. Returns its size, including the space, and the message length.
 fn length(rest: &[u8]) -> Option<(usize, usize)> {
     let digits = rest.iter().take(DIGITS + 1).take_while(|byte| byte.is_ascii_digit()).count();
-    // A line may begin with a number, as with a date: a counted message begins with its priority.
+    // A plain line can also start with digits, such as a date. A counted message continues with its
+    // priority.
     let is_counted = (1..=DIGITS).contains(&digits) && rest[digits..].starts_with(b" <");
     let number = std::str::from_utf8(&rest[..digits]).ok().filter(|_| is_counted)?;
     Some((digits + 1, number.parse().ok()?))
@@ -117,7 +118,7 @@ fn frame(rest: &[u8]) -> Frame {
     }
 }
 
-/// A message as one line: what would end it is a space.
+/// Appends a message as one line, replacing newlines with spaces.
 fn line(message: &[u8], lines: &mut Vec<u8>) {
     let message = message.trim_ascii_end();
     let message = message.strip_suffix(b"\0").unwrap_or(message);

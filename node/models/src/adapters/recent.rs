@@ -1,5 +1,5 @@
-//! The rows that a node learns from, in its folder: a file for each sample. They are no record of
-//! anything, so one that is damaged or lost costs its rows and no more.
+//! Stores a node's training samples, one file each. They are not authoritative: a corrupt or lost
+//! file only costs its rows.
 
 use host::files::{Error, write};
 use learning::recent::{Recent, Shelf};
@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-/// The folder in that of a node.
+/// The subdirectory of the data directory.
 const FOLDER: &str = "recent";
 
 fn path(data: &Path, Shelf { class, unusual, day }: Shelf) -> PathBuf {
@@ -19,15 +19,15 @@ fn files(data: &Path) -> impl Iterator<Item = PathBuf> {
     fs::read_dir(data.join(FOLDER)).into_iter().flatten().flatten().map(|entry| entry.path())
 }
 
-/// The samples that are there, one after the other.
+/// Returns the stored samples.
 pub fn read(data: &Path) -> impl Iterator<Item = Vec<u8>> {
     files(data).filter_map(|path| fs::read(path).ok())
 }
 
-/// Writes the samples that changed, and removes those that are no more.
+/// Writes the changed samples and deletes the expired ones.
 ///
 /// # Errors
-/// When one cannot be written.
+/// Fails if a sample cannot be written.
 pub fn save(data: &Path, recent: &Recent, changed: &BTreeSet<Shelf>) -> Result<(), Error> {
     let kept: BTreeSet<PathBuf> = recent.shelves().into_iter().map(|it| path(data, it)).collect();
     for old in files(data).filter(|file| !kept.contains(file)) {

@@ -1,5 +1,5 @@
-//! What a cluster agrees on about learning. It is JSON in flags, which nodes of every release can
-//! apply and keep.
+//! The retraining state in the control log. It is stored as JSON in flags, which nodes of every
+//! release can apply and retain.
 
 use learning::cycle::{ORIGIN, Tried};
 use learning::schedule::{Cause, Schedule};
@@ -10,78 +10,72 @@ use serde::{Deserialize, Serialize};
 use threat::{EventClass, Timestamp};
 use utoipa::ToSchema;
 
-/// Cycles that are remembered: those of a week.
+/// The number of cycles retained: about a week's.
 const REMEMBERED: u64 = 8;
 
-/// The flags that people set.
+/// The flag that holds the [`LearningMode`].
 pub const MODE: &str = "mode";
-/// See [`Schedule`].
+/// The flag that holds the [`Schedule`].
 pub const SCHEDULE: &str = "schedule";
-/// The number of a cycle that somebody asked for: who asks for it again asks for nothing more.
+/// The flag that holds the number of a requested cycle, which makes the request idempotent.
 pub const ASKED: &str = "asked";
 
-/// What learning may do.
+/// Controls automatic retraining and rollout.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, ToSchema)]
 #[serde(rename_all = "camelCase")]
 #[schema(as = LearningMode)]
 pub enum Mode {
-    /// Cycles run, and what proves better is rolled out.
+    /// Cycles run, and better bundles are rolled out.
     On,
-    /// Cycles run, and the bundle in use stays: better ones are registered and no more.
+    /// Cycles run, and better bundles are registered but not rolled out.
     Pinned,
-    /// No cycle begins by itself, and the bundle in use stays.
+    /// Cycles only run on request, and the active bundle stays in use.
     Paused,
 }
 
-/// A cycle that has ended.
+/// A completed training cycle.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Ended {
-    /// Its number.
     pub number: u64,
-    /// When it began.
     pub began: Timestamp,
-    /// Why.
     pub cause: Cause,
     /// The classes that had enough rows.
     pub classes: Vec<EventClass>,
-    /// Nodes whose rows it had to do without.
+    /// The number of nodes whose samples were unavailable.
     pub missing: usize,
-    /// The version of the bundle that it made.
+    /// The version of the resulting bundle.
     pub bundle: Option<u64>,
-    /// What went wrong.
     pub problem: Option<String>,
 }
 
-/// All of it.
+/// The cluster's retraining state.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Agreed {
-    /// What learning may do.
     pub mode: Mode,
-    /// When it does.
     pub schedule: Schedule,
-    /// Somebody has asked for the next cycle.
+    /// Whether the next cycle has been requested.
     pub asked: bool,
-    /// The latest first.
+    /// Newest first.
     pub cycles: Vec<Ended>,
-    /// What the latest one saw of each class.
+    /// The latest cycle's result for each class.
     pub tried: Vec<Tried>,
     /// The bundle that all regions use.
     pub active: Option<u64>,
-    /// One that is on its way to them; cycles wait for what becomes of it.
+    /// The bundle being rolled out. Cycles wait for its outcome.
     pub rolling_out: Option<u64>,
 }
 
 impl Agreed {
-    /// As a control log has it.
+    /// Reads the state from the control log.
     pub fn of(log: &ControlLog) -> Self {
         let slots = (0..REMEMBERED).filter_map(|slot| get(log, &format!("cycle.{slot}")));
         let mut cycles: Vec<Ended> = slots.collect();
         cycles.sort_by_key(|cycle| std::cmp::Reverse(cycle.number));
         let classes = cycles.first().into_iter().flat_map(|cycle| &cycle.classes);
         let (all, active) = (log.bundles().all(), log.bundles().active());
-        // What a person has activated is not replaced unless a person says so.
+        // A manually activated bundle is pinned unless the mode is set explicitly.
         let is_chosen =
             active.and_then(|version| all.get(&version)).is_some_and(|it| !is_learnt(it));
         let goes_on = |(version, bundle): &(&u64, &Bundle)| {
@@ -99,13 +93,13 @@ impl Agreed {
         }
     }
 
-    /// The number of the next cycle.
+    /// Returns the number of the next cycle.
     pub fn next(&self) -> u64 {
         self.cycles.first().map_or(1, |cycle| cycle.number + 1)
     }
 }
 
-/// Whether a cycle has made a bundle.
+/// Returns whether a training cycle produced `bundle`.
 pub fn is_learnt(bundle: &Bundle) -> bool {
     let origin = format!("\"origin\":\"{ORIGIN} ");
     bundle
@@ -114,7 +108,7 @@ pub fn is_learnt(bundle: &Bundle) -> bool {
         .any(|(_, stage, said)| *stage == Stage::Registered && said.contains(&origin))
 }
 
-/// What tells of a cycle. The last command ends it.
+/// Returns the commands that record a cycle. The last one marks it as complete.
 pub fn telling(cycle: &Ended, tried: &[Tried]) -> Vec<Command> {
     let classes = tried.iter().map(|it| set(&of_class(it.class), Some(it)));
     classes.chain([set(&format!("cycle.{}", cycle.number % REMEMBERED), Some(cycle))]).collect()
@@ -128,7 +122,7 @@ fn get<T: DeserializeOwned>(log: &ControlLog, name: &str) -> Option<T> {
     serde_json::from_str(log.settings().flags().get(&*format!("{LEARNING}{name}"))?).ok()
 }
 
-/// Sets one of the flags, or clears it.
+/// Returns the command that sets or clears a flag.
 pub fn set(name: &str, value: Option<impl Serialize>) -> Command {
     let value = value.and_then(|value| serde_json::to_string(&value).ok()).map(Into::into);
     Command::SetFlag { name: format!("{LEARNING}{name}").into(), value }

@@ -1,4 +1,4 @@
-//! What people and other nodes ask about learning.
+//! Handles retraining requests from users and other nodes.
 
 use super::agreed::Agreed;
 use super::message::{Ask, Insights, Scored, Scoring, Status};
@@ -16,10 +16,10 @@ use threat::Classification::{FalsePositive, TruePositive};
 use threat::lock;
 use tokio::task::spawn_blocking;
 
-/// How long the node that learns is waited for, before this one answers from what it has.
+/// The time to wait for the training node before answering from local state.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// How old what people are told of the models may be: it takes up to a second to see.
+/// The maximum age of cached insights. Computing them takes up to a second.
 const FRESH: Duration = Duration::from_secs(60);
 
 impl Retraining {
@@ -74,7 +74,7 @@ impl Retraining {
         })
     }
 
-    /// What is seen of the models in this node's rows, which are a fair part of all entities.
+    /// Computes model insights from this node's samples, which are representative of all entities.
     pub(super) async fn insights(&self, fresh: Duration) -> Result<Insights, Error> {
         let Some(models) = self.needs.host.untaught() else { return Ok(Insights::default()) };
         let bundle = Some(format!("{:016x}", models.id()));
@@ -109,7 +109,7 @@ impl Retraining {
         Ok(scored.await?.0?)
     }
 
-    /// A bundle of the cluster.
+    /// Loads a cluster bundle by version.
     pub(super) async fn bundle(&self, version: u64) -> Result<Arc<Bundle>, Error> {
         let hash = |log: &ControlLog| Some(log.bundles().all().get(&version)?.hash);
         let hash = self

@@ -1,4 +1,4 @@
-//! What is asked about learning, and what a node says: JSON behind messages of the control lane.
+//! Retraining requests and responses, sent as JSON payloads on the control lane.
 
 use super::agreed::Agreed;
 use cluster::rpc::JsonMessage;
@@ -9,101 +9,103 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use utoipa::ToSchema;
 
-/// What is asked.
+/// A retraining request.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub enum Ask {
-    /// For a [`Status`].
+    /// Returns a [`LearningStatus`].
     Status,
-    /// For [`Insights`].
+    /// Returns [`ModelInsights`].
     Insights,
-    /// The same from this very node, which another takes for the one that learns.
+    /// Handles the inner request without forwarding it, because the sender considers this node the
+    /// trainer.
     Here(Box<Ask>),
-    /// For [`Scored`].
+    /// Returns a [`ScoreResponse`].
     Score(Scoring),
-    /// Which samples it has. Between nodes.
+    /// Lists the node's samples. Only for nodes.
     Shelves,
-    /// One of them, as it is encoded. Between nodes.
+    /// Returns one encoded sample. Only for nodes.
     Rows(Shelf),
-    /// For the devices that are new to the models of this very node.
+    /// Returns the devices that are new to this node's models.
     NewDevices,
 }
 
-/// Devices that the models learnt nothing from, as all nodes saw them in the last day or two.
+/// Devices absent from the training data, as seen by all nodes in the last day or two.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NewDevices {
-    /// That with the most unusual event first.
+    /// Sorted by their most anomalous event.
     pub devices: Vec<NewDevice>,
-    /// Nodes that did not say theirs.
+    /// The nodes that did not respond.
     pub missing: Vec<String>,
 }
 
-/// How learning stands.
+/// The status of retraining.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Status {
-    /// What all nodes know.
+    /// The cluster-wide state.
     #[serde(flatten)]
     pub agreed: Agreed,
-    /// The node that says the rest: the one that learns, if it answers.
+    /// The node that supplied the other fields: the trainer, if it responded.
     pub node: String,
-    /// What its cycle is at.
+    /// The current step of its cycle.
     pub doing: Option<String>,
-    /// Findings that were labelled false since the last cycle began.
+    /// Findings labelled as false positives since the last cycle started.
     pub false_positives: usize,
-    /// And true.
+    /// Findings labelled as true positives since then.
     pub true_positives: usize,
 }
 
-/// What a node sees of the models that it uses.
+/// A node's analysis of its current models.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Insights {
-    /// The id of their bundle, as verdicts name it; none while there are no models.
+    /// The bundle ID, as it appears in verdicts; `None` if there are no models yet.
     pub bundle: Option<String>,
-    /// Of each class of events.
+    /// One per event class.
     pub classes: Vec<Insight>,
-    /// On later findings that analysts confirmed.
+    /// The alert rate on later findings that analysts confirmed.
     pub true_positives: Raised,
-    /// On those that they called false.
+    /// The alert rate on later findings that analysts rejected.
     pub false_positives: Raised,
 }
 
-/// Records that are to be scored without effect.
+/// Records to score without side effects.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 #[serde(deny_unknown_fields)]
 pub struct Scoring {
-    /// Up to 5,000 lines of a log in any format, with its header if it has one.
+    /// Up to 5,000 log lines in any supported format, including the header if there is one.
     pub records: Vec<String>,
-    /// The version of a registered bundle; without it, the models in use.
+    /// Version of a registered bundle. Defaults to the models in use.
     #[serde(default)]
     pub bundle: Option<u64>,
-    /// A budget of false verdicts such as `100/million`; without it, the node's.
+    /// False positive budget, such as `100/million`. Defaults to the node's.
     #[serde(default)]
     pub budget: Option<String>,
 }
 
-/// What models say of them.
+/// The scores of the submitted records.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct Scored {
-    /// The id of the bundle.
+    /// ID of the bundle used.
     pub bundle: String,
-    /// One for each event.
+    /// One score per event.
     pub scores: Vec<EventScore>,
-    /// Records that could not be read.
+    /// Number of records that could not be parsed.
     pub unread: u64,
 }
 
-/// What they say of one event.
+/// The score of one event.
 #[derive(Clone, Debug, Serialize, Deserialize, ToSchema)]
 pub struct EventScore {
-    /// Its line, from 1.
+    /// Line number, starting at 1.
     pub line: u64,
-    /// −log10 of the share of benign events that score as high; none if too few models voted.
+    /// −log10 of the share of benign events that score at least as high. Null if too few models
+    /// voted.
     pub score: Option<f32>,
-    /// Whether that is an alarm.
+    /// Whether the score raises an alert.
     pub threat: bool,
-    /// The same of each voter.
+    /// The score from each detector.
     pub votes: BTreeMap<String, f32>,
 }
 

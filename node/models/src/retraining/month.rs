@@ -1,5 +1,5 @@
-//! A made-up month through detection and learning, on one thread and without a cluster: what proves
-//! better is used from the next hour on.
+//! Simulates a month of synthetic traffic through detection and retraining, on one thread and
+//! without a cluster. A better bundle takes effect from the next hour.
 
 use detection::bundle::Bundle;
 use detection::calibration::Budget;
@@ -22,44 +22,43 @@ use traffic::month::{connections, morning, news};
 use traffic::writers::zeek_tsv::ZeekTsv;
 use traffic::writers::{Log, Writer as _};
 
-/// Hours between two looks whether a cycle is due.
+/// The hours between checks for a due cycle.
 const LOOK_EVERY: u32 = 6;
 
-/// Why the month did not end.
+/// A failure of the simulation.
 pub type Error = Box<dyn std::error::Error + Send + Sync>;
 
-/// How the month goes.
+/// The parameters of the simulation.
 #[derive(Clone, Copy, Debug)]
 pub struct Settings {
-    /// Of the traffic.
+    /// The seed of the traffic generator.
     pub seed: u64,
-    /// Its first so many days.
+    /// The number of days to simulate.
     pub days: u32,
-    /// How many false verdicts are accepted.
+    /// The accepted false positive rate.
     pub budget: Budget,
-    /// When cycles run.
     pub schedule: Schedule,
-    /// Each finding gets its true label at the end of its day.
+    /// Whether each finding gets its ground-truth label at the end of its day.
     pub labels: bool,
-    /// No cycle runs after this day.
+    /// The last day on which cycles run.
     pub until: u32,
 }
 
-/// What a day brought.
+/// The results of one simulated day.
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Day {
-    /// Which, from 1.
+    /// The day number, starting at 1.
     pub day: u32,
-    /// What truly happened.
+    /// The ground truth for the day.
     pub news: Option<String>,
-    /// Events that were judged.
+    /// The number of events scored.
     pub events: u64,
-    /// What was told of attacks.
+    /// The findings that contain attack events.
     pub attacks: BTreeSet<String>,
-    /// New findings without any event of an attack.
+    /// The number of new findings without any attack event.
     pub false_findings: usize,
-    /// Cycles of learning.
+    /// The training cycles that ran.
     pub cycles: Vec<(Cause, Vec<Tried>)>,
 }
 
@@ -72,19 +71,19 @@ struct Site {
     recent: Recent,
     bundle: Option<Arc<Bundle>>,
     labels: Vec<Label>,
-    /// Cycles so far, and the hours and labels since the last.
+    /// The number of cycles so far. `since_cycle` holds the hours and labels since the last one.
     cycles: u64,
     waited: (u32, usize),
-    /// The times of the events of attacks.
+    /// The timestamps of attack events.
     hostile: BTreeSet<Timestamp>,
-    /// Findings of today: whether each has such an event, and its examples.
+    /// Today's findings: whether each contains an attack event, and its examples.
     found: BTreeMap<ThreatId, (bool, Vec<Example>)>,
 }
 
-/// Runs the month, and tells of each day as it ends.
+/// Runs the simulation and calls `on_day` at the end of each day.
 ///
 /// # Errors
-/// When models make no bundle.
+/// Fails if traffic generation or training fails.
 pub fn run(settings: Settings, mut tell: impl FnMut(Day)) -> Result<(), Error> {
     let (mut site, mut records) = (Site::new(settings), connections(settings.seed)?.peekable());
     let (mut writer, mut text) = (ZeekTsv::new(Log::Conn, false), Vec::new());
@@ -161,7 +160,7 @@ impl Site {
         }
     }
 
-    /// Holds the day's findings against the truth.
+    /// Compares the day's findings with the ground truth.
     fn review(&mut self, today: &mut Day, given: Timestamp) {
         for (finding, (is_attack, examples)) in std::mem::take(&mut self.found) {
             let Some(threat) = self.judgement.folder.get(finding) else { continue };

@@ -1,11 +1,11 @@
-//! What a node has seen of devices that its models learnt nothing from. A node has no end at which
-//! to tell of them, so it keeps what it gathered in the last day or two.
+//! Tracks devices that were absent from the training data. A node has no final report, so it keeps
+//! a rolling window of one to two days.
 
 use detection::tally::{Digest, NewDevice};
 use std::time::Duration;
 use threat::EntityId;
 
-/// The digests of the present day of the node's life, and of the day before.
+/// The digests of the current and previous day of uptime.
 #[derive(Debug, Default)]
 pub struct Newcomers {
     day: u64,
@@ -14,13 +14,13 @@ pub struct Newcomers {
 }
 
 impl Newcomers {
-    /// Takes away what detection has gathered.
+    /// Drains detection's digest into today's.
     pub fn take(&mut self, digest: &mut Digest, now: Duration) {
         self.go_on(now);
         digest.hand_on(&mut self.today);
     }
 
-    /// The devices that are still `new`, that with the most unusual event first.
+    /// Returns the devices for which `new` still holds, sorted by their most anomalous event.
     pub fn told(&mut self, now: Duration, new: impl Fn(EntityId) -> bool) -> Vec<NewDevice> {
         self.go_on(now);
         let mut both = self.yesterday.clone();

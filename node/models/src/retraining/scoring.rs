@@ -1,4 +1,4 @@
-//! Scores records of people's own with any bundle: no rules, no past of their entities, no effect.
+//! Scores user-supplied records with any bundle, without rules, entity history or side effects.
 
 use super::message::{EventScore, Scored};
 use detection::bundle::Bundle;
@@ -11,7 +11,7 @@ use intake::{Decoder, Options};
 use std::sync::Arc;
 use threat::{SourceId, VerdictSource};
 
-/// Events of one request: a tenth of a second, and an answer that fits into a frame.
+/// Events per request. This takes about 100 ms, and the response fits into a frame.
 const EVENTS: usize = 5_000;
 
 pub fn score(records: &[String], bundle: &Arc<Bundle>, budget: Budget) -> Result<Scored, String> {

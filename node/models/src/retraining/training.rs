@@ -1,4 +1,4 @@
-//! Runs the cycles that are due, while this node is the one that learns.
+//! Runs the training cycles that are due while this node is the trainer.
 
 use super::Retraining;
 use super::agreed::{Agreed, Ended, Mode, is_learnt, telling};
@@ -26,16 +26,16 @@ use tokio::sync::oneshot;
 use tokio::task::spawn_blocking;
 use tokio::time::sleep;
 
-/// How often a node looks whether somebody has asked for a cycle.
+/// The interval between checks for a requested cycle.
 const LOOK_EVERY: Duration = Duration::from_secs(1);
 
-/// Each so many looks it counts labels, which is a pass over all findings; and at once when what is
-/// agreed on has changed.
+/// Ticks between label counts, which scan all findings. A state change triggers a count
+/// immediately.
 const COUNT_EVERY: u64 = 60;
 
 const HOUR: Duration = Duration::from_secs(3_600);
 
-/// Characters of a problem that are kept: a flag has room for them, whatever they are.
+/// The length to which an error is truncated, so that it always fits into a flag.
 const PROBLEM: usize = 120;
 
 type Outcome = Result<(Vec<Tried>, Option<Bundle>), cycle::Error>;
@@ -48,7 +48,7 @@ impl Retraining {
             sleep(LOOK_EVERY).await;
             let Some(agreed) = self.agreed().filter(|_| self.acts()) else { continue };
             if let Some(command) = self.needs.view.read(|log| tidying(log, agreed.mode)).flatten() {
-                // What is not done is still to be done at the next look.
+                // A failed proposal is retried on the next tick.
                 let _unknown = self.needs.view.propose(command).await;
             }
             let changed = before.replace(agreed.clone()).as_ref() != Some(&agreed);
@@ -66,13 +66,13 @@ impl Retraining {
         Ok(())
     }
 
-    /// What is agreed on, if this node is the one that learns.
+    /// Returns the retraining state if this node is the trainer.
     fn agreed(&self) -> Option<Agreed> {
         self.needs.cluster.owner(0).filter(|owner| owner.node == self.needs.me.id)?;
         self.needs.view.read(Agreed::of)
     }
 
-    /// Whether its lease holds.
+    /// Returns whether this node holds the trainer's lease.
     fn acts(&self) -> bool {
         self.needs.cluster.owner(0).is_some_and(|owner| self.needs.cluster.acts(owner.workload))
     }
@@ -90,7 +90,7 @@ impl Retraining {
         Ok(agreed.schedule.due(hours, status.false_positives + status.true_positives, drifts))
     }
 
-    /// What is agreed on now, if a cycle that began under `then` is still wanted.
+    /// Returns the current state if a cycle that started under `initial` should continue.
     fn still(&self, then: &Agreed) -> Option<Agreed> {
         let is_same = |now: &Agreed| (now.next(), now.active) == (then.next(), then.active);
         self.agreed().filter(|now| is_same(now) && (now.asked || now.mode != Mode::Paused))
@@ -118,7 +118,7 @@ impl Retraining {
         let Some(now) = self.still(agreed).filter(|_| self.acts()) else { return Ok(()) };
         let (tried, made) = match outcome {
             Ok(Ok((tried, Some(bundle)))) => {
-                // A first bundle takes the place of what each node learnt, also of other classes.
+                // The first bundle replaces each node's own models, so it must cover every class.
                 let is_whole = tried.iter().all(|it| bundle.classes.contains_key(&it.class));
                 let auto = now.mode == Mode::On && (is_whole || now.active.is_some());
                 (tried, self.register(&bundle, auto).await.map(Some))
@@ -139,14 +139,14 @@ impl Retraining {
         Ok(())
     }
 
-    /// Tells people and the log what the cycle is at.
+    /// Publishes and logs the cycle's current step.
     fn does(&self, step: &str) {
         if lock(&self.doing).replace(step.to_owned()).as_deref() != Some(step) {
             tracing::info!(target: "learning", "the learning cycle is {step}");
         }
     }
 
-    /// These rows with those of another node.
+    /// Merges a peer's samples into `recent`.
     async fn gather(&self, mut recent: Recent, address: &str) -> Result<Recent, Error> {
         let fabric = &self.needs.fabric;
         let shelves = rpc::call::<Self>(fabric, address, &Ask::Shelves, ASK_TIME).await?;
@@ -157,7 +157,7 @@ impl Retraining {
         Ok(recent)
     }
 
-    /// Learns on a thread of its own, which gives way to detection and rests between its pieces.
+    /// Trains on a dedicated low-priority thread that pauses between steps.
     async fn learn(self: &Arc<Self>, agreed: Agreed, recent: Recent) -> Result<Outcome, Error> {
         let mut suspects = Suspects::default();
         self.needs.threats.each(|record| suspects.add(finding(record))).await;
@@ -216,8 +216,9 @@ fn finding(record: &Record) -> Finding {
     }
 }
 
-/// What is to be done about the bundles of cycles: one that goes on by itself is taken back when
-/// people want none, and the oldest make room, so that half of it stays for people's own.
+/// Returns the next cleanup command for bundles from cycles. An automatic rollout is rolled back if
+/// learning is paused or pinned, and old bundles are retired so that half of the slots stay free
+/// for users' own.
 fn tidying(log: &ControlLog, mode: Mode) -> Option<Command> {
     let bundles = log.bundles();
     let learnt = || bundles.all().iter().filter(|(_, bundle)| is_learnt(bundle));

@@ -1,4 +1,4 @@
-//! Learning in words, the same for terminal and console.
+//! Describes retraining in text, for both the terminal and the console.
 
 use super::agreed::{Ended, Mode};
 use super::message::{Insights, NewDevices, Status};
@@ -9,10 +9,10 @@ use learning::trial::Ruling;
 use report::digest;
 use text::{number, plural, time, visible};
 
-/// Features that are named in a line, and new devices and events of each that are listed.
+/// The most features per line, devices per list and events per device.
 const NAMED: usize = 4;
 
-/// What learning does now, and what waits for it.
+/// Describes the current mode, activity and pending labels.
 pub fn standing(status: &Status) -> Vec<String> {
     let (agreed, schedule) = (&status.agreed, status.agreed.schedule);
     let used = agreed.active.map_or("what each node learnt".into(), |it| format!("bundle {it}"));
@@ -39,7 +39,7 @@ pub fn standing(status: &Status) -> Vec<String> {
     [Some(mode), now, Some(labels)].into_iter().flatten().collect()
 }
 
-/// What came of a cycle.
+/// Describes the outcome of a cycle.
 pub fn ended(cycle: &Ended) -> String {
     let outcome = match (&cycle.problem, cycle.bundle) {
         (Some(problem), _) => format!("failed: {}", visible(problem)),
@@ -59,7 +59,7 @@ pub fn ended(cycle: &Ended) -> String {
     )
 }
 
-/// What came of it for a class, and then the details.
+/// Returns the headline and details of a cycle's result for one class.
 pub fn tried(it: &Tried) -> (String, Vec<String>) {
     let seen = &it.evidence;
     let ruling = match it.ruling {
@@ -87,7 +87,7 @@ pub fn tried(it: &Tried) -> (String, Vec<String>) {
     (line, more)
 }
 
-/// How a class has drifted, and then its features.
+/// Returns the headline and feature details of a class's drift.
 pub fn insight(it: &Insight) -> (String, Vec<String>) {
     let line = format!(
         "{}: {}; {:.1}% of the latest {} rows are unusual, 1% is usual",
@@ -107,7 +107,7 @@ pub fn insight(it: &Insight) -> (String, Vec<String>) {
     (line, more)
 }
 
-/// New devices, each with its most unusual events.
+/// Describes new devices, each with its most anomalous events.
 pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
     let event = |it: &Unusual| {
         format!("{} {} (score {:.1})", time(it.time), visible(&it.summary), it.score)
@@ -122,7 +122,7 @@ pub fn new_devices(all: &NewDevices) -> Vec<(String, Vec<String>)> {
     all.devices.iter().take(NAMED).map(device).chain(rest).collect()
 }
 
-/// How the models do on what was labelled since they learnt.
+/// Describes the models' performance on findings labelled since training.
 pub fn quality(all: &Insights) -> String {
     let share = |Raised { raised, of, interval: (low, high) }, what| {
         format!("{raised} of {of} {what} (95%: {:.0}–{:.0}%)", low * 100.0, high * 100.0)

@@ -1,4 +1,4 @@
-//! Operators' requests about bundles and playbooks.
+//! The client for bundle, playbook and document requests.
 
 use super::Rollout;
 use super::limits::PIECE_BYTES;
@@ -10,13 +10,13 @@ use host::entropy::random;
 use regions::control_log::Hash;
 use std::time::Duration;
 
-/// Time for one question; a bundle is tested, and agreed on, within it.
+/// The request timeout. It must cover testing and committing a bundle.
 pub const ASK_TIME: Duration = Duration::from_secs(15);
 
-/// Asks the node at an address.
+/// Sends a request to the node at `address`.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails if the node is unreachable or rejects the request.
 pub fn ask<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -26,7 +26,7 @@ pub fn ask<'a>(
     Box::pin(async move { Ok(ask_for_bytes(fabric, address, asked, raw).await?.0) })
 }
 
-/// As [`ask`], with the bytes that follow the answer.
+/// Like [`call`], but also returns the response's payload.
 fn ask_for_bytes<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -40,15 +40,15 @@ fn ask_for_bytes<'a>(
     })
 }
 
-/// What a bundle or playbook is named by: the hash of its bytes, in hexadecimal.
+/// Returns the hex hash that identifies a bundle or playbook.
 pub fn hash_of(bytes: &[u8]) -> String {
     blake3::hash(bytes).to_string()
 }
 
-/// Hands bytes over, piece by piece; gives what to name them by.
+/// Uploads `bytes` in chunks and returns the upload ID and hash.
 ///
 /// # Errors
-/// Any [`Error`].
+/// See [`call`].
 pub fn hand<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -65,10 +65,10 @@ pub fn hand<'a>(
     })
 }
 
-/// Makes a bundle known through the node at an address; gives its version.
+/// Uploads and registers a bundle, and returns its version.
 ///
 /// # Errors
-/// Any [`Error`].
+/// See [`call`].
 pub fn register<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -84,10 +84,10 @@ pub fn register<'a>(
     })
 }
 
-/// Makes a playbook known through the node at an address; gives its name and version.
+/// Uploads and publishes a playbook, and returns its name and version.
 ///
 /// # Errors
-/// Any [`Error`].
+/// See [`call`].
 pub fn publish<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -102,10 +102,10 @@ pub fn publish<'a>(
     })
 }
 
-/// The bytes with this hash, of the node at an address.
+/// Downloads and verifies the blob with this hash.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails if a request fails or the content does not match the hash.
 pub fn pull<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -128,10 +128,10 @@ pub fn pull<'a>(
     })
 }
 
-/// Gives a document to all nodes through the node at an address.
+/// Uploads a document for distribution to all nodes.
 ///
 /// # Errors
-/// Any [`Error`].
+/// See [`call`].
 pub fn give<'a>(
     fabric: &'a Fabric,
     address: &'a str,
@@ -145,10 +145,10 @@ pub fn give<'a>(
     })
 }
 
-/// Which bundles and playbooks the node at an address knows, holds and uses.
+/// Returns the bundles and playbooks that a node knows, stores and uses.
 ///
 /// # Errors
-/// Any [`Error`].
+/// See [`call`].
 pub fn standing<'a>(
     fabric: &'a Fabric,
     address: &'a str,

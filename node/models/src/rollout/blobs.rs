@@ -1,4 +1,4 @@
-//! Blobs, by their hash: served to other nodes in pieces, and pulled from them.
+//! Serves content-addressed blobs to peers in chunks, and pulls them from peers.
 
 use super::limits::{ASKED, HAS_TIME, PIECE_BYTES, PIECE_TIME, SERVING};
 use super::message::{Framed, ModelRequest, ModelResponse};
@@ -11,28 +11,27 @@ use store::Store;
 use tokio::sync::Semaphore;
 use tokio::task::JoinSet;
 
-/// The blobs of a node.
+/// A node's blob store.
 pub struct Blobs {
     store: Arc<Store>,
     room: Semaphore,
-    /// What was served last: all pieces of a blob are asked for one after the other, by several
-    /// nodes at once, and reading it from disk each time would hash all of it.
+    /// The last blob served. Several nodes request its chunks at once, and each read from disk
+    /// would hash all of it.
     last: Mutex<Option<(Hash, Arc<Vec<u8>>)>>,
 }
 
 impl Blobs {
-    /// Those in the store.
     pub fn new(store: Arc<Store>) -> Self {
         Self { store, room: Semaphore::new(SERVING), last: Mutex::default() }
     }
 
-    /// A blob, from the store.
+    /// Loads a blob.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub async fn get(&self, hash: Hash) -> Result<Option<Arc<Vec<u8>>>, store::Error> {
         {
-            // Nothing panics while it is held.
+            // Nothing panics while holding this lock.
             let last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
             if let Some((known, bytes)) = &*last
                 && *known == hash
@@ -42,17 +41,17 @@ impl Blobs {
         }
         let store = Arc::clone(&self.store);
         let read = tokio::task::spawn_blocking(move || store.view()?.blob(hash)).await;
-        // A read that panicked has found nothing.
+        // Treat a panicked read as a miss.
         let Some(bytes) = read.unwrap_or(Ok(None))?.map(Arc::new) else { return Ok(None) };
         let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
         *last = Some((hash, Arc::clone(&bytes)));
         Ok(Some(bytes))
     }
 
-    /// Removes a blob that is no bundle's, if it is here.
+    /// Removes a blob, if it is stored. It must not be a bundle's.
     ///
     /// # Errors
-    /// When the store fails.
+    /// Fails if the store fails.
     pub async fn remove(&self, hash: Hash) -> Result<(), store::Error> {
         let store = Arc::clone(&self.store);
         let remove = move || match store.view()?.blob(hash)? {
@@ -62,11 +61,11 @@ impl Blobs {
         let removed = tokio::task::spawn_blocking(remove).await;
         let mut last = self.last.lock().unwrap_or_else(PoisonError::into_inner);
         last.take_if(|(known, _)| *known == hash);
-        // What panicked has removed nothing, and is tried again.
+        // A panicked removal is retried later.
         removed.unwrap_or(Ok(()))
     }
 
-    /// Answers a node that asks for a blob that is known to the cluster.
+    /// Serves a request for a blob that the control log references.
     pub async fn answer(&self, ask: ModelRequest) -> Result<Framed<ModelResponse>, rpc::Error> {
         let _room = self.room.acquire().await.map_err(rpc::Error::rejected)?;
         let (hash, offset) = match ask {
@@ -86,11 +85,10 @@ impl Blobs {
     }
 }
 
-/// A blob of at most `limit` bytes, from the first of these nodes that says that it holds it and
-/// gives it.
+/// Downloads a blob of at most `limit` bytes from the first peer that has it and delivers it.
 ///
 /// # Errors
-/// Why none of them gave it.
+/// Returns each peer's reason for failing.
 pub async fn pull(
     fabric: &Arc<Fabric>,
     from: &[(u64, String)],
@@ -147,7 +145,7 @@ async fn pieces(
     hash: Hash,
     length: usize,
 ) -> Result<Vec<u8>, String> {
-    // It grows as pieces come: what a node says of the length reserves nothing.
+    // Grow as chunks arrive, instead of trusting the declared length.
     let mut bytes: Vec<u8> = Vec::new();
     while bytes.len() < length {
         let next = ModelRequest::Piece { hash, offset: bytes.len() as u64 };

@@ -1,16 +1,17 @@
-//! What makes a document a CACAO 2.0 playbook: the properties that its schema requires.
+//! Checks that a document has the properties that the CACAO 2.0 playbook schema requires.
 //!
-//! What the steps do is not looked at here.
+//! The behaviour of the steps is not validated here.
 
 use super::limits::PLAYBOOK_BYTES;
 use serde_json::Value;
 
-/// A required property, what it has to be, and whether it is, beside the whole document.
+/// A required property: its name, a description of the expected value, and a check that also
+/// receives the whole document.
 type Required = (&'static str, &'static str, fn(&Value, &Value) -> bool);
 
 const A_TIME: &str = "a time in UTC such as \"2026-01-05T08:00:00.000Z\"";
 
-/// As in the OASIS schema `playbook.json`.
+/// The required properties of the OASIS schema `playbook.json`.
 const REQUIRED: [Required; 9] = [
     ("type", "\"playbook\"", |it, _| it == "playbook"),
     ("spec_version", "\"cacao-2.0\"", |it, _| it == "cacao-2.0"),
@@ -27,10 +28,10 @@ const REQUIRED: [Required; 9] = [
     }),
 ];
 
-/// The name of a CACAO 2.0 playbook.
+/// Validates a CACAO 2.0 playbook and returns its name.
 ///
 /// # Errors
-/// Why it is none, in words: every property that is missing or wrong.
+/// Returns a description of every missing or invalid property.
 pub fn playbook_name(bytes: &[u8]) -> Result<String, String> {
     if bytes.len() > PLAYBOOK_BYTES {
         return Err(format!("a playbook has at most {PLAYBOOK_BYTES} bytes"));
@@ -63,7 +64,7 @@ fn is_identifier(it: &Value, kind: &str) -> bool {
     it.as_str().is_some_and(|id| is_identifier_text(id, kind))
 }
 
-/// `KIND--UUID`.
+/// Returns whether `id` has the form `KIND--UUID`.
 fn is_identifier_text(id: &str, kind: &str) -> bool {
     let uuid = id.strip_prefix(kind).and_then(|rest| rest.strip_prefix("--")).unwrap_or("");
     uuid.split('-').map(str::len).eq([8, 4, 4, 4, 12])

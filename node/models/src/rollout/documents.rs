@@ -15,21 +15,21 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 use text::visible;
 
-/// What a node has of them.
+/// A node's local state of the cluster-wide documents.
 pub struct Given {
     files: Documents,
     rules: Arc<Rules>,
-    /// Why a document is not used here, by name, with its hash.
+    /// The hash and error of each rejected document, by name.
     problems: BTreeMap<String, (Hash, String)>,
-    /// Documents that came since the rules were read.
+    /// The documents added since the rules were last loaded.
     new: Vec<New>,
-    /// Documents went since then.
+    /// Whether any were removed since then.
     fewer: bool,
-    /// Documents with secrets that were not agreed on.
+    /// Documents with secrets whose proposal was refused.
     refused: Vec<Hash>,
 }
 
-/// A document, packed, and the one before it with its hash.
+/// A compressed new document, with its previous version's hash and content.
 struct New {
     name: String,
     hash: Hash,
@@ -38,7 +38,6 @@ struct New {
 }
 
 impl Given {
-    /// What these files say, for these rules.
     pub fn new(files: Documents, rules: Arc<Rules>) -> Arc<Mutex<Self>> {
         let (problems, new, fewer, refused) = (BTreeMap::new(), Vec::new(), false, Vec::new());
         Arc::new(Mutex::new(Self { files, rules, problems, new, fewer, refused }))
@@ -57,7 +56,7 @@ impl Given {
         !refused && !self.files.has(name, &hex(hash))
     }
 
-    /// The documents with secrets that are here and that the log does not name, or not any more.
+    /// Returns the stored documents with secrets that the control log does not reference.
     fn former(&mut self, named: &BTreeMap<String, Hash>) -> Vec<Hash> {
         let refused = std::mem::take(&mut self.refused);
         let here = self.files.private().filter_map(|hash| blake3::Hash::from_hex(hash).ok());
@@ -83,7 +82,7 @@ impl Given {
         self.problems.insert(name.to_owned(), (hash, reason));
     }
 
-    /// Removes what the cluster has no more, and reads rules again if something changed.
+    /// Removes documents that the cluster has dropped, and reloads the rules if anything changed.
     fn settle(&mut self, named: &BTreeMap<String, Hash>) {
         self.problems.retain(|name, _| named.contains_key(name));
         if !self.files.are(named.keys().map(String::as_str)) {
@@ -106,8 +105,8 @@ impl Given {
         }
     }
 
-    /// Reads the rules with those of the new documents that can be read: one that cannot must not
-    /// keep the others out, nor this node from starting again. The one before it stays.
+    /// Loads the new documents one at a time and reverts those that fail, so that a bad one blocks
+    /// neither the others nor a restart.
     fn read_each(&mut self, new: Vec<New>) -> Result<(), files::Error> {
         new.iter().try_for_each(|one| self.back(&one.name, one.before.as_ref()))?;
         for New { name, hash, packed, before } in new {
@@ -120,7 +119,7 @@ impl Given {
         Ok(())
     }
 
-    /// Brings back what there was before a document.
+    /// Restores a document's previous version, or quarantines it if there is none.
     fn back(&mut self, name: &str, before: Option<&(String, Vec<u8>)>) -> Result<(), files::Error> {
         match before {
             Some((hash, packed)) => self.files.put(name, hash, packed),
@@ -128,7 +127,7 @@ impl Given {
         }
     }
 
-    /// Whether the rules could be read with a document.
+    /// Checks that a document can be loaded.
     fn test(&mut self, name: &str, packed: &[u8]) -> Result<(), String> {
         let before = self.files.get(name);
         let put = self.files.put(name, "tested", packed).map_err(|error| error.to_string());
@@ -143,13 +142,14 @@ fn hex(hash: Hash) -> String {
 }
 
 impl Core {
-    /// Fetches and uses the documents that the log names; says whether one is missing.
+    /// Fetches and applies the documents in the control log. Returns whether any are still missing.
     pub(super) async fn follow_documents(
         &self,
         named: BTreeMap<String, Hash>,
         peers: &[(u64, String)],
     ) -> Result<bool, Error> {
-        // What is secret in a target goes with it. Its file goes last: a crash leaves nothing.
+        // Delete a removed channel's secrets. The blob goes before the file, so that a crash leaves
+        // no orphan.
         let former = lock(&self.needs.given).former(&named);
         for hash in former {
             self.blobs.remove(hash).await?;
@@ -179,7 +179,7 @@ impl Core {
         Ok(missing)
     }
 
-    /// Does what waits for disks and processors.
+    /// Runs `act` on the blocking thread pool.
     async fn with_documents(&self, act: impl FnOnce(&mut Given) + Send + 'static) {
         let given = Arc::clone(&self.needs.given);
         let done = tokio::task::spawn_blocking(move || act(&mut lock(&given))).await;
@@ -188,7 +188,7 @@ impl Core {
         }
     }
 
-    /// Gives a document to all nodes, for the operator of this name.
+    /// Validates a document and commits it for all nodes, on behalf of the operator `by`.
     pub(super) async fn give(
         &self,
         name: String,
@@ -216,7 +216,8 @@ impl Core {
         match self.needs.view.propose(put).await.map_err(rpc::Error::outcome_unknown)? {
             Reply::Version(version) => Ok(ModelResponse::Version(version)),
             Reply::Refused(refusal) => {
-                // It may have been agreed on before, if this was asked for twice.
+                // A duplicate request may already have committed it, so cleanup checks the log
+                // first.
                 lock(&self.needs.given).refused.extend(is_secret.then_some(hash));
                 Err(rpc::Error::rejected(refusal))
             }
@@ -224,7 +225,7 @@ impl Core {
         }
     }
 
-    /// The documents of the cluster, and whether they are used here.
+    /// Lists the cluster's documents, with any local problem.
     pub(super) fn documents(&self) -> Result<ModelResponse, String> {
         let given = lock(&self.needs.given);
         let view = |(name, one): (&threat::Text, &regions::control_log::Document)| {

@@ -1,5 +1,5 @@
-//! Fetches the bundles, playbooks and documents that the control log names: from this node's disk,
-//! else from a node that has them. They are tested before use.
+//! Fetches the bundles, playbooks and documents that the control log references, from the local
+//! store or else from a peer. They are tested before use.
 
 use super::limits::{AGAIN, BUNDLE_BYTES, PLAYBOOK_BYTES};
 use super::{Core, Error, Held, blobs, lock};
@@ -11,14 +11,14 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use tokio::time::sleep;
 
-/// What the log names.
+/// The content that the control log references.
 #[derive(Debug, Default)]
 struct Named {
-    /// Bundles by version: the hash, and whether it has to be in memory.
+    /// Each bundle's hash and whether it must be in memory, by version.
     bundles: BTreeMap<u64, (Hash, bool)>,
     playbooks: Vec<Hash>,
     documents: BTreeMap<String, Hash>,
-    /// Other nodes.
+    /// The other nodes, in the order to try them.
     peers: Vec<(u64, String)>,
 }
 
@@ -28,7 +28,7 @@ impl Named {
         let bundle = |(version, b): (&u64, &regions::control_log::Bundle)| {
             let used = match b.stage {
                 Stage::Shadow | Stage::Canary(_) | Stage::Active => true,
-                // What may be gone back to is at hand.
+                // Keep the rollback target loaded.
                 Stage::Former if former == Some(*version) => true,
                 Stage::Registered => false,
                 Stage::Former | Stage::RolledBack => return None,
@@ -39,7 +39,7 @@ impl Named {
         let present = log.nodes().present().iter().filter(|(id, _)| **id != me);
         let mut peers: Vec<(u64, String)> =
             present.map(|(id, n)| (*id, n.address.to_string())).collect();
-        // Each begins with the next one, so that not all ask the same.
+        // Each node starts with its successor, to spread the load.
         let after = peers.iter().position(|(id, _)| *id > me).unwrap_or_default();
         peers.rotate_left(after);
         let bundles = log.bundles().all().iter().filter_map(bundle).collect();
@@ -50,10 +50,10 @@ impl Named {
 }
 
 impl Core {
-    /// Fetches for as long as it is polled.
+    /// Runs the fetch loop.
     pub(super) async fn fetch(&self) -> Result<Infallible, Error> {
         let mut changes = self.needs.view.changes().ok_or(Error::Ended)?;
-        // Looked for once: playbooks are many.
+        // Remember stored playbooks, since there are many.
         let mut here: BTreeSet<Hash> = BTreeSet::new();
         loop {
             changes.mark_unchanged();
@@ -105,7 +105,7 @@ impl Core {
         Ok(if used { Held::Ready(tested) } else { Held::Stored })
     }
 
-    /// Decodes a bundle, which tests it, and keeps it, where `explain` finds it, too.
+    /// Decodes and self-tests a bundle, and stores it where `explain` can find it.
     pub(super) async fn test_and_keep(
         &self,
         bytes: Arc<Vec<u8>>,
@@ -124,11 +124,11 @@ impl Core {
             keep_cluster_bundle(&store, &bundle, &bytes, &named)?;
             Ok(Ok(Arc::new(bundle)))
         });
-        // Bytes on which decoding panics are no bundle.
+        // Treat a panic during decoding as an invalid bundle.
         kept.await.unwrap_or_else(|e| Ok(Err(e.to_string()))).map_err(Error::Store)
     }
 
-    /// Whether a playbook is here.
+    /// Fetches a playbook if necessary, and returns whether it is stored.
     async fn playbook(&self, hash: Hash, peers: &[(u64, String)]) -> Result<bool, Error> {
         if self.blobs.get(hash).await?.is_some() {
             return Ok(true);
@@ -139,7 +139,7 @@ impl Core {
         }
     }
 
-    /// Keeps a blob.
+    /// Stores a blob.
     pub(super) async fn put(&self, bytes: Vec<u8>) -> Result<(), Error> {
         let store = Arc::clone(&self.needs.store);
         let put = tokio::task::spawn_blocking(move || store.put_blob(&bytes).map(drop)).await;

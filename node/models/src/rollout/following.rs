@@ -1,5 +1,5 @@
-//! Follows the rollout in the control log: uses the active bundle from the next batch on, tries
-//! bundles in shadow, and reports readiness and measurements.
+//! Applies the rollout state in the control log: switches to the active bundle from the next batch
+//! on, runs bundles in shadow mode, and reports readiness and measurements.
 
 use super::limits::{AGAIN, REPORT_EVERY, REPORT_TIME, TOLD_AT, TRIALS};
 use super::message::ModelRequest;
@@ -15,15 +15,14 @@ use std::sync::Arc;
 use threat::Text;
 use tokio::time::sleep;
 
-/// What the log says of this node's bundles.
+/// The bundles that the control log assigns to this node.
 #[derive(Debug, Default)]
 struct Meant {
-    /// What it is to use.
+    /// The bundle to use.
     used: Option<u64>,
-    /// What may be used at all: not what was taken back.
+    /// The bundles that may be used. This excludes rolled-back ones.
     usable: BTreeSet<u64>,
-    /// What is on its way, the most important first: version, log index, and whether it is in use
-    /// here.
+    /// The bundles on trial, most important first: version and log index of the last stage change.
     trials: Vec<(u64, u64)>,
     active: Option<u64>,
     former: Option<u64>,
@@ -40,7 +39,7 @@ impl Meant {
             _ => None,
         };
         let ranked = bundles.all().iter().filter_map(|(version, b)| {
-            // Of those in shadow the newest.
+            // Prefer the newest shadow bundles.
             Some((rank(&b.stage)?, u64::MAX - version, (*version, b.since())))
         });
         let mut ranked: Vec<_> = ranked.collect();
@@ -56,7 +55,7 @@ impl Meant {
 }
 
 impl Core {
-    /// Follows for as long as it is polled.
+    /// Runs the loop that applies the control log.
     pub(super) async fn follow(&self) -> Result<Infallible, Error> {
         let mut changes = self.needs.view.changes().ok_or(Error::Ended)?;
         loop {
@@ -68,7 +67,7 @@ impl Core {
             tokio::select! {
                 changed = changes.changed() => changed.map_err(|_| Error::Ended)?,
                 () = self.fetched.notified() => {}
-                // What this node learns meanwhile is what a bundle on trial is compared with.
+                // Refresh periodically, since locally trained models can be a trial's baseline.
                 () = sleep(REPORT_EVERY) => {}
             }
         }
@@ -81,8 +80,8 @@ impl Core {
         }
     }
 
-    /// A node that does not have what it is to use stays with what it has, unless that was taken
-    /// back.
+    /// Switches to the assigned bundle. Until it is loaded, the current one stays in use unless it
+    /// was rolled back.
     fn use_bundle(&self, meant: &Meant) {
         let mut using = lock(&self.using);
         let next = match meant.used {
@@ -114,15 +113,15 @@ impl Core {
                 Some(other) => Some(self.ready(other)?),
                 None => own(),
             };
-            // The same models cannot do better or worse.
+            // Identical models need no comparison.
             let differ = baseline.as_ref().is_none_or(|b| b.id() != bundle.id());
             differ.then_some(Trial { version, since, bundle, baseline, uses })
         };
         meant.trials.iter().filter_map(trial).collect()
     }
 
-    /// Says which bundles are ready here, for as long as it is polled; again when much more was
-    /// seen of them.
+    /// Runs the loop that commits this node's readiness for each bundle, and updates it at each
+    /// evidence milestone.
     pub(super) async fn say_ready(&self) -> Result<Infallible, Error> {
         let mut said: BTreeMap<u64, usize> = BTreeMap::new();
         loop {
@@ -130,8 +129,8 @@ impl Core {
             for (version, level, evidence) in self.to_say(&said)? {
                 let node = self.needs.me.id;
                 let command = Command::ReadyBundle { version, node, evidence };
-                // A refusal means that the bundle went on meanwhile; what got no answer is asked
-                // again.
+                // A refusal means that the bundle changed stage meanwhile. A proposal without a
+                // response is retried.
                 if self.needs.view.propose(command).await.is_ok() {
                     said.insert(version, level);
                 }
@@ -154,7 +153,7 @@ impl Core {
             let report = reports.iter().find(|r| r.version == version).copied();
             let report = report.unwrap_or(Report { version, ..Report::default() });
             let level = TOLD_AT.iter().filter(|at| report.pairs.rows >= **at).count();
-            // A node that was started again has said so before.
+            // A restarted node may have reported readiness already.
             let before = said.get(&version).copied().unwrap_or(usize::from(known));
             if level > before {
                 let pairs = report.pairs.told();
@@ -166,7 +165,7 @@ impl Core {
         Ok(all)
     }
 
-    /// Reports to the leader for as long as it is polled.
+    /// Runs the loop that reports measurements to the leader.
     pub(super) async fn report(&self) -> Result<Infallible, Error> {
         loop {
             sleep(REPORT_EVERY).await;
@@ -180,7 +179,7 @@ impl Core {
             }
             let Some(leader) = self.needs.view.leader() else { continue };
             let request = ModelRequest::Report(reports).into();
-            // Sums grow: the next report has what this one had.
+            // Reports are cumulative, so a lost one does not matter.
             let _ = rpc::call::<Rollout>(&self.needs.fabric, &leader, &request, REPORT_TIME).await;
         }
     }

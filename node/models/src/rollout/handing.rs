@@ -1,4 +1,5 @@
-//! What operators handed over becomes known to the cluster: first it is tested and on this disk.
+//! Registers uploaded bundles and playbooks with the cluster, after validating and storing them
+//! locally.
 
 use super::message::ModelResponse;
 use super::{Core, playbook_name};
@@ -11,7 +12,7 @@ use std::sync::Arc;
 use threat::Text;
 
 impl Core {
-    /// Makes a bundle known for the operator of this name; gives its version.
+    /// Registers a bundle on behalf of the operator `by`, and returns its version.
     pub(super) async fn register(
         &self,
         hash: Hash,
@@ -35,7 +36,7 @@ impl Core {
         Ok(ModelResponse::Version(version))
     }
 
-    /// Makes a playbook known; gives its name and version.
+    /// Publishes a playbook and returns its name and version.
     pub(super) async fn publish(
         &self,
         hash: Hash,
@@ -68,10 +69,10 @@ impl Core {
     }
 }
 
-/// What a bundle says of itself, in few bytes.
+/// Returns a short summary of a bundle, for the control log.
 fn evidence(bundle: &Bundle, by: &str) -> String {
     let rows: u64 = bundle.classes.values().map(|c| c.rows).sum();
-    // The beginning says where it is from; the rest is in the bundle.
+    // A prefix identifies the origin; the bundle has the full text.
     let origin: String = bundle.created_from.chars().take(80).collect();
     let id = format!("{:016x}", bundle.id());
     json!({ "id": id, "seed": bundle.seed, "classes": bundle.classes.len(), "rows": rows,

@@ -1,4 +1,4 @@
-//! Leads rollouts while this node leads: hears what nodes measured, and proposes what follows.
+//! Drives rollouts on the leader: collects the nodes' measurements and proposes the next stage.
 
 use super::limits::{STALE, STEP_EVERY, TRIALS};
 use super::{Core, Error, lock};
@@ -9,11 +9,11 @@ use std::convert::Infallible;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// What nodes reported last, and when it came.
+/// Each node's latest reports, with their arrival time.
 pub type Heard = BTreeMap<u64, (Duration, Vec<Report>)>;
 
 impl Core {
-    /// Takes a report of the node with this name, which its certificate says.
+    /// Records the reports of the node `name`, which comes from its certificate.
     pub(super) fn hear(&self, name: &str, reports: Vec<Report>) -> Result<(), String> {
         if reports.len() > TRIALS {
             return Err(format!("at most {TRIALS} reports are taken"));
@@ -27,12 +27,12 @@ impl Core {
         Ok(())
     }
 
-    /// Takes a report of this node.
+    /// Records this node's own reports.
     pub(super) fn hear_own(&self, reports: Vec<Report>) {
         lock(&self.heard).insert(self.needs.me.id, (self.needs.clock.now(), reports));
     }
 
-    /// Leads for as long as it is polled.
+    /// Runs the rollout controller while this node is the leader.
     pub(super) async fn lead(&self) -> Result<Infallible, Error> {
         let settings = Settings { budget: self.needs.budget.probability(None) };
         let mut machine = Controller::new(settings);
@@ -53,7 +53,7 @@ impl Core {
             for command in step.ok_or(Error::Ended)? {
                 let told = format!("{command:?}");
                 match self.needs.view.propose(command).await {
-                    // Somebody else was faster; the next step sees what it is now.
+                    // A concurrent change won. The next step sees the new state.
                     Ok(Reply::Refused(refusal)) => tracing::info!("not done: {refusal}: {told}"),
                     Ok(_) => tracing::info!("rollout: {told}"),
                     Err(error) => tracing::warn!("not known to be done: {error}: {told}"),

@@ -7,60 +7,52 @@ use regions::rollout::Report;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::collections::BTreeMap;
 
-/// The format of the messages.
+/// The wire format version.
 const VERSION: u8 = 1;
 
 /// A request about bundles or playbooks.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum ModelRequest {
-    /// Whether the node holds a blob. Between nodes.
+    /// Checks whether the node has a blob. Used between nodes.
     Has(Hash),
-    /// A piece of a blob. Between nodes.
+    /// Returns a chunk of a blob. Used between nodes.
     Piece {
-        /// Its hash.
         hash: Hash,
-        /// Where the piece begins.
+        /// The offset of the chunk.
         offset: u64,
     },
-    /// The next bytes of something that is handed over, which follow.
+    /// Adds the payload to an upload.
     Hand {
-        /// Drawn at random by who hands it over.
+        /// A random ID chosen by the uploader.
         upload: u64,
-        /// Bytes that came before.
+        /// The offset of the payload in the upload.
         offset: u64,
     },
-    /// What was handed over is a bundle: test it, keep it, make it known.
+    /// Tests, stores and registers an upload as a bundle.
     Register {
-        /// What was handed over.
         upload: u64,
-        /// Its hash.
         hash: Hash,
         /// Whether its rollout continues automatically.
         auto: bool,
     },
-    /// What was handed over is a playbook: check it, keep it, make it known.
+    /// Validates, stores and publishes an upload as a playbook.
     Publish {
-        /// What was handed over.
         upload: u64,
-        /// Its hash.
         hash: Hash,
     },
-    /// What the node knows, holds and uses.
+    /// Returns the node's [`RolloutStatus`].
     Standing,
-    /// What a node measured, to who leads. Between nodes.
+    /// Sends a node's measurements to the leader.
     Report(Vec<Report>),
-    /// What was handed over is a document: keep it, and give it to all nodes.
+    /// Stores an upload as a document and distributes it to all nodes.
     Give {
-        /// What was handed over.
         upload: u64,
-        /// Its hash.
         hash: Hash,
-        /// Its name.
         name: String,
-        /// Its version as the caller knows it.
+        /// The version that the caller expects to replace.
         expected: Option<u64>,
     },
-    /// Which documents there are, and whether the node uses them.
+    /// Lists the documents and whether the node uses them.
     Documents,
     // The next three tags are reserved: older releases nest other services behind them.
 }
@@ -68,89 +60,85 @@ pub enum ModelRequest {
 /// A response about bundles or playbooks.
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub enum ModelResponse {
-    /// It holds the blob, of so many bytes.
+    /// The node has the blob, of this size.
     Holds(u64),
-    /// A piece, which follows.
+    /// The payload is the requested chunk.
     Piece,
-    /// It does not hold that.
+    /// The node does not have the blob.
     NotHere,
-    /// It is taken.
+    /// The request was accepted.
     Taken,
-    /// The version that a bundle has.
+    /// The version of the registered bundle or document.
     Version(u64),
-    /// The name and version that a playbook has.
+    /// The name and version of the published playbook.
     Published(String, u64),
-    /// What it knows, holds and uses.
+    /// The node's rollout status.
     Standing(Box<Standing>),
-    /// It was not done, for this reason.
+    /// The request failed, for this reason.
     Refused(String),
     /// The documents, by name.
     Documents(BTreeMap<String, DocumentView>),
 }
 
-/// A document as a node has it.
+/// A document's status on one node.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DocumentView {
-    /// The index of its last change.
+    /// The log index of its last change.
     pub version: u64,
-    /// Of its packed bytes.
+    /// The hash of its compressed content.
     pub hash: Hash,
-    /// Who changed it.
+    /// The author of the last change.
     pub by: String,
-    /// Why the node does not use it.
+    /// The reason the node does not use it.
     pub problem: Option<String>,
 }
 
-/// A bundle as the control log has it.
+/// A bundle's state in the control log.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct BundleView {
-    /// BLAKE3 of its bytes, in hexadecimal.
+    /// The BLAKE3 hash, in hex.
     pub hash: String,
     /// `registered`, `shadow`, `canary`, `active`, `former` or `rolled back`.
     pub stage: String,
-    /// Its canary region.
+    /// The canary region.
     pub region: Option<String>,
     /// Whether its rollout continues automatically.
     pub auto: bool,
-    /// Its steps in order, with their evidence.
+    /// The stages so far, in order, with their evidence.
     pub steps: Vec<(String, String)>,
-    /// Nodes that are ready, with what their test gave.
+    /// The nodes that are ready, with their test results.
     pub ready: BTreeMap<u64, String>,
 }
 
-/// A playbook as the control log has it.
+/// A playbook's state in the control log.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct PlaybookView {
-    /// Hash of each version, in hexadecimal.
+    /// The hash of each version, in hex.
     pub versions: BTreeMap<u64, String>,
-    /// The active version.
     pub active: Option<u64>,
 }
 
-/// What a node knows, holds and uses.
+/// The bundles and playbooks that a node knows, stores and uses.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Standing {
-    /// Its id.
     pub node: u64,
-    /// Its name.
     pub name: String,
-    /// Its region.
     pub region: String,
-    /// Up to where it has applied the log.
+    /// The last applied log index.
     pub applied: u64,
-    /// The cluster's bundle that it uses; none when it uses models that it learned itself.
+    /// The cluster bundle in use, or `None` if the node uses locally trained models.
     pub uses: Option<u64>,
-    /// The bundle that is meant for it.
+    /// The bundle assigned to the node.
     pub meant: Option<u64>,
-    /// The id of what it uses, as verdicts name it; empty while it learns.
+    /// The ID of the models in use, as it appears in verdicts. Empty until there are any.
     pub bundle: String,
-    /// What it has of each bundle: `ready`, `stored`, or why it has none.
+    /// The local state of each bundle: `ready`, `stored`, or the reason it is unavailable.
     pub held: BTreeMap<u64, String>,
-    /// What it measured of bundles on trial.
+    /// The measurements of the bundles on trial.
     pub reports: Vec<Report>,
     /// The bundle that all regions use.
     pub active: Option<u64>,
-    /// Since when.
+    /// The epoch of the active bundle.
     pub epoch: u64,
     /// All bundles, by version.
     pub bundles: BTreeMap<u64, BundleView>,

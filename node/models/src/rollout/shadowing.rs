@@ -1,6 +1,5 @@
-//! Judges a sample of what is judged a second time, under a bundle on trial and under what it
-//! replaces, on a thread beside the detectors and without effect; and counts the verdicts that have
-//! one.
+//! Shadow scoring. Rescores a sample of events with each trial bundle and its baseline, on a
+//! separate thread and without effect, and counts the live verdicts.
 
 use super::limits::{PAUSE, SAMPLES};
 use actors::detection::models::ModelHost;
@@ -23,15 +22,13 @@ use tokio::time::sleep;
 /// A bundle on trial at this node.
 #[derive(Clone, Debug)]
 pub struct Trial {
-    /// Its version.
     pub version: u64,
-    /// The log index of its last step.
+    /// The log index of its last stage change.
     pub since: u64,
-    /// The bundle.
     pub bundle: Arc<Bundle>,
-    /// What it replaces; nothing while this node learns.
+    /// The bundle that it would replace; `None` if the node has no models yet.
     pub baseline: Option<Arc<Bundle>>,
-    /// Whether this node uses it.
+    /// Whether this node uses it for live verdicts.
     pub uses: bool,
 }
 
@@ -54,7 +51,7 @@ struct Sample {
     verdicts: Vec<Verdict>,
 }
 
-/// What is on trial at this node, and what was measured of it.
+/// A node's trials and their measurements.
 pub struct Shadowing {
     trials: Mutex<Vec<Counted>>,
     samples: mpsc::Sender<Sample>,
@@ -64,19 +61,18 @@ pub struct Shadowing {
     host: ModelHost,
 }
 
-/// What judges a second time, by version; each with a memory of its own.
+/// The trial and baseline scorers of each version, each with its own state.
 type Judges = BTreeMap<u64, Box<(Shadow, Shadow)>>;
 
 impl Shadowing {
-    /// Nothing is on trial. `host` says which models judge.
+    /// Creates a scorer with no trials. `host` holds the live models.
     pub fn new(budget: Budget, clock: Arc<dyn Clock>, host: ModelHost) -> Self {
         let (samples, taken) = mpsc::channel(SAMPLES);
         let taken = tokio::sync::Mutex::new(taken);
         Self { trials: Mutex::default(), samples, taken, budget, clock, host }
     }
 
-    /// Puts these on trial, in the place of those before. What was measured of one that stays in
-    /// its stage stays.
+    /// Replaces the trials. Those whose stage is unchanged keep their measurements.
     pub fn set(&self, trials: Vec<Trial>) {
         let mut known = self.lock();
         let mut before: BTreeMap<(u64, u64), Counted> =
@@ -90,7 +86,7 @@ impl Shadowing {
         }));
     }
 
-    /// What was measured so far.
+    /// Returns the measurements so far.
     pub fn reports(&self) -> Vec<Report> {
         let report = |c: &Counted| {
             let Trial { version, since, uses, .. } = c.trial;
@@ -100,7 +96,7 @@ impl Shadowing {
         self.lock().iter().map(report).collect()
     }
 
-    /// Judges samples for as long as it is polled.
+    /// Runs the loop that scores samples.
     pub fn run(&self) -> BoxFuture<'_, ()> {
         Box::pin(async move {
             let mut taken = self.taken.lock().await;
@@ -126,7 +122,7 @@ impl Shadowing {
                             judges.insert(version, judge);
                             pairs
                         }
-                        // A bundle under which scoring panics gives no votes.
+                        // A bundle that panics counts as giving no votes.
                         Err(_) => Pairs { rows, lacking: rows, ..Pairs::default() },
                     };
                     self.add(key, &pairs);
@@ -143,12 +139,12 @@ impl Shadowing {
     }
 
     fn lock(&self) -> MutexGuard<'_, Vec<Counted>> {
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         self.trials.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-/// The same rows under both.
+/// Scores the same rows with the trial bundle and its baseline.
 fn compare(
     judges: &mut (Shadow, Shadow),
     trial: &Trial,
@@ -186,7 +182,7 @@ impl Watch for Shadowing {
         if trials.is_empty() {
             return;
         }
-        // Labels are laid over a bundle, whichever it is.
+        // Ignore applied labels when identifying the bundle.
         let id = features.bundle.as_ref().map(|b| self.host.untaught_id(b.id()));
         let live = Live {
             rows: verdicts.len() as u64,

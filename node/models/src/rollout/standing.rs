@@ -1,11 +1,11 @@
-//! Which bundles and playbooks a node knows, holds and uses, for operators.
+//! Builds a node's rollout status for operators.
 
 use super::message::{BundleView, PlaybookView, Standing};
 use super::{Core, Held, lock};
 use regions::control_log::{Bundle, ControlLog, Stage};
 use regions::rollout::auto_flag;
 
-/// A stage in words.
+/// Returns the display name of a stage.
 const fn word(stage: &Stage) -> &'static str {
     match stage {
         Stage::Registered => "registered",
@@ -25,8 +25,7 @@ fn view(log: &ControlLog, version: u64, bundle: &Bundle) -> BundleView {
     let step = |(_, stage, evidence): &(u64, Stage, threat::Text)| {
         (word(stage).to_owned(), evidence.to_string())
     };
-    // What nodes said is shown while it decides something; of all bundles it would be too much for
-    // one answer.
+    // Include the nodes' evidence only for bundles on trial, to bound the response size.
     let on_trial = matches!(bundle.stage, Stage::Shadow | Stage::Canary(_) | Stage::Active);
     let ready = bundle.ready.iter().map(|(node, evidence)| {
         (*node, if on_trial { evidence.to_string() } else { String::new() })
@@ -45,7 +44,7 @@ fn view(log: &ControlLog, version: u64, bundle: &Bundle) -> BundleView {
 }
 
 impl Core {
-    /// What this node knows, holds and uses; nothing once it has ended.
+    /// Returns this node's rollout status, or `None` during shutdown.
     pub(super) fn standing(&self) -> Option<Standing> {
         let me = &self.needs.me;
         let mut standing = self.needs.view.read(|log| {

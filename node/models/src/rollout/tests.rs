@@ -1,5 +1,5 @@
-//! Whole members within one process that bring models to one another. Each judges events by the
-//! engine itself, under what its model host says, as its actors do.
+//! Tests rollouts with full members in one process. Each scores events directly with the engine,
+//! using its model host as its actors would.
 
 use super::*;
 use actors::detection::current::Current as _;
@@ -22,8 +22,8 @@ use tokio::time::{Instant, sleep};
 
 const LONG: Duration = Duration::from_secs(60);
 
-/// The same models, whose calibration takes every score for one that no benign event has. It
-/// passes each check and test of a bundle.
+/// Returns the same models, calibrated so that every score looks anomalous. The result passes all
+/// of a bundle's checks and self-tests.
 fn poisoned(bundle: &Bundle) -> Bundle {
     let low: Vec<f32> = (0..100).map(|n| -1e6 + n as f32).collect();
     let mut classes = bundle.classes.clone();
@@ -40,7 +40,7 @@ struct World {
     folder: tempfile::TempDir,
 }
 
-/// Rules that are the text of the document itself.
+/// Returns rules that are loaded directly from the rules document.
 fn rules(data: &Path) -> Rules {
     let path = folder(data).join(RULES);
     let load = move || {
@@ -57,7 +57,7 @@ struct Node {
     rollout: Arc<Rollout>,
     host: ModelHost,
     tasks: Vec<JoinHandle<()>>,
-    /// Bundles that verdicts were made with since it was looked at last.
+    /// The IDs of the bundles that produced verdicts since the last check.
     judged_by: Arc<Mutex<BTreeSet<u64>>>,
 }
 
@@ -83,7 +83,8 @@ impl World {
         self.net.connect(&Identity::operator("acme", "me").unwrap())
     }
 
-    /// Starts a node. Its region is its name's first part; the first one votes alone.
+    /// Starts a node. Its region is the first part of its name, and the first node is the only
+    /// voter.
     async fn start(&self, name: &str, id: Option<u64>, incarnation: u64, seed: &str) -> Node {
         let path = self.folder.path().join(name);
         std::fs::create_dir_all(&path).unwrap();
@@ -116,7 +117,7 @@ impl World {
     }
 }
 
-/// Judges ordinary events, batch after batch, each under what the host says.
+/// Scores benign batches continuously with the host's current bundle.
 async fn judge(
     seed: u64,
     host: ModelHost,
@@ -146,7 +147,7 @@ impl Node {
         self.rollout.core.get().unwrap().standing().unwrap()
     }
 
-    /// Nodes that this one knows to be ready for a bundle: none for one that it has not met yet.
+    /// Returns the nodes known to be ready for a bundle; empty if the bundle is unknown.
     fn ready(&self, version: u64) -> BTreeMap<u64, String> {
         self.standing().bundles.remove(&version).map(|b| b.ready).unwrap_or_default()
     }
@@ -160,7 +161,7 @@ impl Node {
         assert_eq!(reply.refusal(), None);
     }
 
-    /// Bundles that verdicts were made with since the last look.
+    /// Takes the IDs of the bundles that produced verdicts since the last call.
     fn judged_by(&self) -> BTreeSet<u64> {
         std::mem::take(&mut *lock(&self.judged_by))
     }
@@ -201,7 +202,7 @@ async fn a_good_bundle_reaches_all_and_poison_stays_in_its_region_and_goes() {
     let good = trained(1);
     let bytes = good.encode().unwrap();
     let operator = world.operator();
-    // Handed to a node that does not lead.
+    // Upload to a node that is not the leader.
     let version = asking::register(&operator, "us-1", &bytes, false).await.unwrap();
     eu.done(shadow(version)).await;
     let all = [&eu, &us, &ap];
@@ -216,12 +217,12 @@ async fn a_good_bundle_reaches_all_and_poison_stays_in_its_region_and_goes() {
     until("all use it", || all.iter().all(|n| n.judged_by() == [good.id()].into())).await;
     assert!(!all.iter().any(|n| n.host.own().is_some()), "it is assigned, not learnt");
 
-    // Poison passes each test of the bytes, and is seen by what it says.
+    // A poisoned bundle passes every static check and is only caught by its output.
     let poison = poisoned(&good);
     let version2 =
         asking::register(&operator, "ap-1", &poison.encode().unwrap(), false).await.unwrap();
     assert_ne!(version, version2);
-    // Straight to the canary, before shadow has said anything.
+    // Promote it to canary before shadow mode has any result.
     eu.done(shadow(version2)).await;
     until("ap is ready or it is over", || {
         ap.ready(version2).contains_key(&ap.standing().node)
@@ -233,7 +234,7 @@ async fn a_good_bundle_reaches_all_and_poison_stays_in_its_region_and_goes() {
     until("all use the good one", || all.iter().all(|n| n.judged_by() == [good.id()].into())).await;
     let steps = eu.running.member.read(|log| log.bundles().all()[&version2].steps.clone()).1;
     let (.., why) = steps.last().unwrap();
-    // Who sees it first is a matter of time: its shadow, or the other regions.
+    // Either shadow scoring or the comparison with other regions may catch it first.
     assert!(why.contains("new alarms") || why.contains("more alarms than"), "{why}");
     assert_eq!(eu.running.member.read(|log| log.bundles().active()).1, Some(version));
     for node in [eu, us, ap] {
@@ -250,7 +251,7 @@ async fn poison_that_is_in_use_in_its_region_is_contained_there() {
     let poison = poisoned(&good);
     let bytes = poison.encode().unwrap();
     let version = asking::register(&operator, "eu-1", &bytes, false).await.unwrap();
-    // Nothing is judged until it is in use: the canary is what finds it.
+    // Stop scoring until it is in use, so that only the canary can catch it.
     us.tasks[0].abort();
     eu.tasks[0].abort();
     sleep(Duration::from_millis(50)).await;
@@ -311,8 +312,8 @@ async fn all_nodes_use_the_rules_that_they_were_given() {
     until("eu uses it", || titles(&eu) == ["Second"]).await;
     let us = world.start("us-1", Some(id), 2, "eu-1").await;
     until("us uses it, too", || titles(&us) == ["Second"]).await;
-    // What cannot be used is refused. Where only others could use it, nothing changes, and it is
-    // told.
+    // An invalid document is rejected. One that is committed anyway changes nothing and is
+    // reported.
     let bad = pack(b"title: No rule");
     asking::give(&operator, "eu-1", (RULES, version()), &bad).await.unwrap_err();
     assert_eq!(titles(&eu), ["Second"]);
@@ -326,7 +327,7 @@ async fn all_nodes_use_the_rules_that_they_were_given() {
     };
     until("both say so", || problem(&eu) && problem(&us)).await;
     assert_eq!(titles(&us), ["Second"]);
-    // It keeps no node from starting.
+    // It does not prevent a restart.
     us.end().await;
     let us = world.start("us-1", Some(id), 3, "eu-1").await;
     until("it says so again", || problem(&us)).await;
@@ -382,14 +383,14 @@ async fn who_was_away_catches_up_and_who_cannot_get_it_is_shown() {
     eu.done(canary(version, "eu")).await;
     let evidence = "test".into();
     eu.done(Command::ActivateBundle { version, expected_epoch: 0, evidence }).await;
-    // It was away for all of it, and needs nobody to tell it.
+    // The node missed the whole rollout and catches up by itself.
     let us = world.start("us-1", Some(id), 2, "eu-1").await;
     until("us uses it", || us.judged_by() == [good.id()].into()).await;
-    // Once more, without anybody to pull from: it is on its own disk.
+    // After another restart, the bundle is on its own disk.
     us.end().await;
     let us = world.start("us-1", Some(id), 3, "eu-1").await;
     until("us uses it again", || us.judged_by() == [good.id()].into()).await;
-    // A bundle that nobody holds: all stay with what they have, and say so.
+    // If no node has a bundle, all keep their current one and report it as missing.
     let unknown = Command::RegisterBundle { hash: [7; 32], evidence: "test".into() };
     let Reply::Version(lost) = eu.running.member.propose(unknown).await.unwrap() else { panic!() };
     eu.done(shadow(lost)).await;
@@ -398,7 +399,7 @@ async fn who_was_away_catches_up_and_who_cannot_get_it_is_shown() {
     let refused = eu.running.member.propose(canary(lost, "eu")).await.unwrap();
     assert!(refused.refusal().is_some(), "no node is ready with it");
     assert_eq!((eu.standing().uses, us.standing().uses), (Some(version), Some(version)));
-    // Models are for who may change them, and what is no bundle is told.
+    // Reading models requires write permission, and an invalid bundle is rejected.
     let ask = message::ModelRequest::Has(*blake3::hash(&bytes).as_bytes());
     let analyst = Identity::operator_as("acme", "you", regions::roles::Role::Analyst).unwrap();
     assert!(asking::ask(&world.net.connect(&analyst), "eu-1", &ask, &[]).await.is_err());

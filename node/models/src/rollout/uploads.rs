@@ -1,19 +1,19 @@
-//! What operators hand over, piece by piece, until all of it is there.
+//! Reassembles chunked uploads.
 
 use super::limits::{BUNDLE_BYTES, PIECE_BYTES, UPLOAD_TIME, UPLOADS};
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
-/// What is handed over, by the number that was drawn for it.
+/// The uploads in progress, by ID.
 #[derive(Debug, Default)]
 pub struct Uploads(Mutex<BTreeMap<u64, (Duration, Vec<u8>)>>);
 
 impl Uploads {
-    /// Takes the bytes from `offset` on. A piece that came before changes nothing.
+    /// Appends a chunk at `offset`. A duplicate chunk is ignored.
     ///
     /// # Errors
-    /// Why they are not taken.
+    /// Fails if the chunk leaves a gap or exceeds a size limit.
     pub fn hand(
         &self,
         upload: u64,
@@ -24,7 +24,7 @@ impl Uploads {
         if piece.len() > PIECE_BYTES {
             return Err(format!("at most {PIECE_BYTES} bytes are taken at once"));
         }
-        // Nothing panics while it is held.
+        // Nothing panics while holding this lock.
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         all.retain(|_, (last, _)| now.saturating_sub(*last) < UPLOAD_TIME);
         if !all.contains_key(&upload) && all.len() >= UPLOADS {
@@ -48,7 +48,7 @@ impl Uploads {
         Ok(())
     }
 
-    /// All of it, once its hash is the one that it should have. What is not whole stays.
+    /// Removes and returns an upload if it matches `hash`. An incomplete upload is kept.
     pub fn take(&self, upload: u64, hash: [u8; 32]) -> Option<Vec<u8>> {
         let mut all = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let (_, bytes) = all.get(&upload)?;

@@ -1,4 +1,5 @@
-//! What targets were told, and what became of messages, in a folder of a node's own.
+//! Stores each notification channel's delivery state and the delivery log in the node's data
+//! directory.
 
 use crate::message::Noted;
 use crate::told::{self, News, Told};
@@ -12,56 +13,52 @@ use std::time::Duration;
 use threat::lock;
 use tokio::task::JoinError;
 
-/// The folder in that of a node.
+/// The subdirectory of the data directory.
 const FOLDER: &str = "notify";
 
-/// What the names of files end with that say what a target was told.
+/// The file extension of delivery state files.
 const ENDING: &str = "told";
 
-/// The log of messages, and the one before it.
+/// The current delivery log. The next constant names the rotated one.
 const LOG: &str = "log.jsonl";
 const LOG_BEFORE: &str = "log.1.jsonl";
 
-/// Bytes of a log before it begins anew: some ten thousand messages.
+/// The size at which the log is rotated: about ten thousand messages.
 const LOG_BYTES: u64 = 2 << 20;
 
-/// Bytes by which a file grows before what was said twice is left out.
+/// The growth after which a state file is compacted.
 const GROWTH: u64 = 1 << 20;
 
-/// What a target was told is there before the target is agreed on: it stays for so long without it.
+/// The grace period before an unknown channel's state is deleted. The state is written before the
+/// channel is committed.
 const SPARED: Duration = Duration::from_secs(600);
 
-/// Why a file cannot be read or written.
+/// A failure to read or write delivery state.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The host says no.
     #[error("{path}: {error}", path = .path.display())]
     Io {
-        /// The file.
         path: PathBuf,
-        /// Why.
         error: io::Error,
     },
-    /// It is written anew.
+    /// Rewriting a file failed.
     #[error(transparent)]
     Files(#[from] files::Error),
-    /// It is not what was written, or of a later release.
+    /// The file is corrupt or from a later release.
     #[error("{path}: {error}", path = .path.display())]
     Told {
-        /// The file.
         path: PathBuf,
-        /// Why.
         error: told::Error,
     },
-    /// This node ends, or failed at it.
+    /// The blocking task was cancelled or panicked.
     #[error("it was not done: {0}")]
     Ended(#[from] JoinError),
 }
 
-/// The folder. One caller at a time gets to its files.
+/// The directory of delivery state. Writes are serialized.
 pub struct Notes {
     folder: PathBuf,
-    /// Bytes at which a file is written anew.
+    /// The size at which each file is next compacted.
     anew: Mutex<BTreeMap<String, u64>>,
 }
 
@@ -70,7 +67,7 @@ fn io(path: &Path) -> impl Fn(io::Error) -> Error {
 }
 
 impl Notes {
-    /// That of a node with this data folder. It is made once there is something to note.
+    /// Returns the store in a data directory. Its subdirectory is created on first write.
     pub fn new(data: &Path) -> Self {
         Self { folder: data.join(FOLDER), anew: Mutex::default() }
     }
@@ -79,16 +76,16 @@ impl Notes {
         self.folder.join(format!("{target}.{ENDING}"))
     }
 
-    /// Where findings are written for whatever collects files.
+    /// Returns the output path of a file channel.
     pub fn lines(&self, target: &str) -> PathBuf {
         self.folder.join(format!("{target}.findings"))
     }
 
-    /// What a target was told, as far as this node knows. It holds up nobody who notes something: a
-    /// line that is not whole yet is none.
+    /// Loads a channel's delivery state as known to this node. It takes no lock; an incomplete last
+    /// line is ignored.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the file is unreadable or invalid.
     pub fn told(&self, target: &str) -> Result<Told, Error> {
         let path = self.path(target);
         match fs::read_to_string(&path) {
@@ -98,10 +95,10 @@ impl Notes {
         }
     }
 
-    /// Notes what a target was told in the place of all that was noted before.
+    /// Replaces a channel's delivery state.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails on an I/O error.
     pub fn replace(&self, target: &str, told: &Told) -> Result<(), Error> {
         let mut anew = lock(&self.anew);
         let text = told.text();
@@ -109,17 +106,18 @@ impl Notes {
         Ok(write(&self.path(target), text.as_bytes(), false)?)
     }
 
-    /// Notes what a target was told just now. A kill may cut the last line off, which is then sent
-    /// again.
+    /// Appends an update to a channel's delivery state. A crash may truncate the last line, whose
+    /// notification is then sent again.
     ///
     /// # Errors
-    /// Any [`Error`]. A file of a later release stays as it is.
+    /// Fails on an I/O error, or if the file is from a later release, in which case it is left
+    /// unchanged.
     pub fn tell(&self, target: &str, news: &News) -> Result<(), Error> {
         let mut anew = lock(&self.anew);
         let path = self.path(target);
         let limit = anew.get(target).copied();
         let there = fs::metadata(&path).map(|file| file.len()).ok();
-        // At first it is looked whether the file can be read.
+        // The first append also checks that the file is readable.
         if there.is_none_or(|bytes| limit.is_none_or(|limit| bytes > limit)) {
             let mut told = self.told(target)?;
             told.join(news);
@@ -131,7 +129,8 @@ impl Notes {
         file.write_all(news.lines().as_bytes()).map_err(io(&path))
     }
 
-    /// Forgets targets that are not there any more. One that is new may not be there yet.
+    /// Deletes the state of removed channels, sparing recent files whose channel may not be
+    /// committed yet.
     pub fn keep(&self, is_there: impl Fn(&str) -> bool) {
         let mut anew = lock(&self.anew);
         for file in fs::read_dir(&self.folder).into_iter().flatten().flatten() {
@@ -142,16 +141,16 @@ impl Notes {
             let is_new = changed.is_some_and(|at| at.elapsed().is_ok_and(|age| age < SPARED));
             if let Some(name) = name.filter(|name| !is_new && !is_there(name)) {
                 anew.remove(name);
-                // What stays is found again next time.
+                // On failure, the next call retries.
                 let _ = fs::remove_file(&path);
             }
         }
     }
 
-    /// Adds to the log of messages.
+    /// Appends entries to the delivery log.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails on an I/O error.
     pub fn log(&self, noted: &[Noted]) -> Result<(), Error> {
         let _alone = lock(&self.anew);
         let path = self.folder.join(LOG);
@@ -169,7 +168,7 @@ impl Notes {
         file.write_all(lines.as_bytes()).map_err(io(&path))
     }
 
-    /// The latest of the log, the last one last.
+    /// Returns up to `limit` of the latest log entries, oldest first.
     pub fn logged(&self, most: usize) -> Vec<Noted> {
         let _alone = lock(&self.anew);
         let text = |name| fs::read_to_string(self.folder.join(name)).unwrap_or_default();
@@ -207,7 +206,7 @@ mod tests {
         fs::write(notes.path("new"), &later).unwrap();
         assert!(notes.tell("new", &news(1, 1)).unwrap_err().to_string().contains("later release"));
         assert_eq!(fs::read_to_string(notes.path("new")).unwrap(), later);
-        // What was just begun is not agreed on yet.
+        // A new channel may not be committed yet.
         notes.keep(|name| name == "new");
         assert!(notes.path("soc").exists());
         for name in ["soc", "new"] {

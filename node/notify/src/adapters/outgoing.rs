@@ -1,4 +1,5 @@
-//! Sends what is to be sent, to no other address than a target may have.
+//! Sends notifications over HTTP, syslog, SMTP or to a file, with SSRF protection on every
+//! connection.
 
 use crate::mail::{Letter, Tls};
 use crate::sending::{Answer, Http, Piece, Stream};
@@ -20,52 +21,50 @@ use std::time::{Duration, Instant};
 use tokio::sync::oneshot;
 use ureq::http::Request;
 
-/// Time for an answer. Standard Webhooks asks for 15 to 30 seconds.
+/// The response timeout. Standard Webhooks recommends 15 to 30 seconds.
 const PATIENCE: Duration = Duration::from_secs(20);
 
-/// Time for a connection.
 const CONNECT: Duration = Duration::from_secs(10);
 
-/// Bytes of an answer that are read: what became of a thousand documents.
+/// The largest response that is read: the results of a thousand documents.
 const BYTES: u64 = 1 << 20;
 
-/// Time for a server to end a connection once it has read everything. One that does not end it has
-/// most likely read it, too.
+/// The time a server has to close the connection after reading everything. One that keeps it open
+/// has most likely read everything too.
 const END: Duration = Duration::from_secs(5);
 
-/// The way to one target. Its connections are used again.
+/// The client for one notification channel. It reuses connections.
 pub struct Outgoing {
     allowed: Allowed,
     agent: ureq::Agent,
-    /// Where lines go.
+    /// The output path of a file channel.
     file: PathBuf,
 }
 
 impl Outgoing {
-    /// The way to a target that may be where `allowed` says, and whose lines go to a file. Whom
-    /// this machine trusts is read now.
+    /// Creates a client restricted to the `allowed` addresses. The host's root certificates are
+    /// loaded here.
     pub fn new(allowed: Allowed, file: PathBuf) -> Self {
         Self { allowed, agent: http::guarded_client(allowed, PATIENCE), file }
     }
 
-    /// As [`Self::send`], on a thread of its own: the end of a node does not wait for a slow
-    /// target.
+    /// Runs [`Self::send`] on a detached thread, so that shutdown does not wait for a slow channel.
     ///
     /// # Errors
-    /// As [`Self::send`].
+    /// See [`Self::send`].
     pub async fn post(self: Arc<Self>, piece: Piece) -> Result<Answer, String> {
         let (tell, told) = oneshot::channel();
         thread::spawn(move || {
-            // Nobody waits for it any more if the target was changed meanwhile.
+            // The receiver is gone if the channel was reconfigured meanwhile.
             let _ = tell.send(self.send(&piece));
         });
         told.await.unwrap_or_else(|_| Err("sending failed in this node".into()))
     }
 
-    /// Sends, and waits for an answer. What goes wrong is said without what is secret.
+    /// Sends a payload and waits for the response.
     ///
     /// # Errors
-    /// Why there is no answer.
+    /// Returns the reason there was no response. It contains no secrets.
     pub fn send(&self, piece: &Piece) -> Result<Answer, String> {
         match piece {
             Piece::Http(request) => self.http(request),
@@ -82,8 +81,8 @@ impl Outgoing {
         }
     }
 
-    /// Writes all, says that this is the end, and waits for the end of the other side: syslog has
-    /// no other sign that something was read.
+    /// Writes the bytes, half-closes the connection and waits for the peer to close it. Syslog has
+    /// no other acknowledgement.
     fn stream(&self, Stream { server, tls, bytes }: &Stream) -> Result<(), String> {
         self.allowed.check_server(server, !tls)?;
         let mut socket = self.connect(server)?;
@@ -99,7 +98,7 @@ impl Outgoing {
         sent.map_err(|error| error.to_string())
     }
 
-    /// The addresses of a server, all of which have to be allowed.
+    /// Resolves a server's addresses, all of which must be allowed.
     fn found(&self, server: &str) -> Result<Vec<SocketAddr>, String> {
         let found = server.to_socket_addrs().map_err(|error| error.to_string())?;
         let found: Vec<SocketAddr> = found.collect();
@@ -107,7 +106,7 @@ impl Outgoing {
         Ok(found)
     }
 
-    /// Hands a letter to a server, at the address that was looked at.
+    /// Sends an email, connecting to the address that was validated.
     fn letter(&self, letter: &Letter) -> Result<Answer, String> {
         self.allowed.check_server(&letter.server, letter.tls == Tls::None)?;
         let address = self.found(&letter.server)?.into_iter().next();
@@ -132,7 +131,7 @@ impl Outgoing {
         hand_over(&builder.build(), letter)
     }
 
-    /// Connects to the first address of a server that takes it.
+    /// Connects to the first reachable address of a server.
     fn connect(&self, server: &str) -> Result<TcpStream, String> {
         let found = self.found(server)?;
         let mut why = "its name is not known".to_owned();
@@ -171,8 +170,8 @@ impl Outgoing {
     }
 }
 
-/// Writes all within TLS, and waits for the end. By TLS 1.3, a server that turns this node away
-/// says so when all may have been written.
+/// Writes the bytes over TLS and waits for the close. With TLS 1.3, a server's rejection of this
+/// node may only arrive after everything is written.
 fn wrapped(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -> io::Result<()> {
     let mut stream = rustls::Stream::new(&mut session, &mut socket);
     stream.write_all(bytes)?;
@@ -185,15 +184,15 @@ fn wrapped(mut session: ClientConnection, mut socket: TcpStream, bytes: &[u8]) -
     end(socket, |mut read| {
         while !read.is_empty() && session.read_tls(&mut read)? > 0 {
             session.process_new_packets().map_err(io::Error::other)?;
-            // Servers of syslog have nothing to say.
+            // Syslog servers send no data.
             let _ = io::copy(&mut session.reader(), &mut io::sink());
         }
         Ok(())
     })
 }
 
-/// Says that nothing follows, and has all looked at that comes until the other side ends, or until
-/// [`END`] is over.
+/// Half-closes the socket and passes incoming data to `inspect` until the peer closes or
+/// [`CLOSE_TIMEOUT`] elapses.
 fn end(mut socket: TcpStream, mut look: impl FnMut(&[u8]) -> io::Result<()>) -> io::Result<()> {
     socket.shutdown(Shutdown::Write)?;
     let (until, mut some) = (Instant::now() + END, [0; 4_096]);
@@ -215,8 +214,8 @@ fn end(mut socket: TcpStream, mut look: impl FnMut(&[u8]) -> io::Result<()>) -> 
     }
 }
 
-/// Hands a letter over for all at once. If the server refuses it, each gets it by itself: one
-/// address that is not there any more keeps it from no other.
+/// Sends an email to all recipients at once. If the server rejects it, retries each recipient
+/// separately, so that one dead mailbox does not block the others.
 fn hand_over(server: &SmtpTransport, letter: &Letter) -> Result<Answer, String> {
     let send = |envelope: &Envelope| -> Result<Answer, String> {
         let Err(error) = server.send_raw(envelope, &letter.text) else {
@@ -227,8 +226,8 @@ fn hand_over(server: &SmtpTransport, letter: &Letter) -> Result<Answer, String> 
         Ok(Answer { status, body: words.into(), ..Answer::default() })
     };
     let (all, to) = (send(&letter.envelope)?, letter.envelope.to());
-    // Of all refusals these are about mailboxes and letters; after others, such as of a password,
-    // nothing is tried again and again.
+    // Only these codes concern mailboxes or the message. Other failures, such as a wrong password,
+    // are not retried per recipient.
     if to.len() < 2 || !matches!(all.status, 450..460 | 550..560) {
         return Ok(all);
     }
@@ -260,7 +259,7 @@ fn tls_config() -> Result<Arc<ClientConfig>, String> {
     Ok(Arc::new(config.with_no_client_auth()))
 }
 
-/// The reason, without the address: much of it is often secret.
+/// Describes an error without the URL, which often contains secrets.
 fn words(error: &ureq::Error) -> String {
     match error {
         ureq::Error::Io(error) => error.to_string(),
@@ -286,17 +285,17 @@ pub(crate) mod tests {
     use std::sync::mpsc::{Receiver, Sender, channel};
     use std::time::SystemTime;
 
-    /// Who a letter was for, and its text.
+    /// The recipients and text of an email.
     type Taken = (Vec<String>, String);
 
-    /// A server that takes mail, but not for those addresses and of those texts that it `refuses`.
+    /// Starts a mail server that rejects the recipients and texts matched by `refuses`.
     pub fn mail_server(refuses: fn(&str) -> bool) -> (String, Receiver<Taken>) {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let address = listener.local_addr().unwrap().to_string();
         let (tell, told) = channel();
         thread::spawn(move || {
             for socket in listener.incoming() {
-                // Whoever sends may end at any time.
+                // The client may disconnect at any time.
                 let _ = take(&socket.unwrap(), refuses, &tell);
             }
         });
@@ -356,7 +355,7 @@ pub(crate) mod tests {
         let sent = send(&["ann@a.example", "gone@a.example", "bob@a.example"]).unwrap();
         assert_eq!((sent.status, taken.try_iter().count()), (250, 2));
         assert!(sent.body.starts_with(b"not delivered to gone@a.example: SMTP 550"));
-        // Why nobody gets it is said.
+        // The reason is returned if no recipient accepts it.
         let refused = send(&["gone@a.example"]).unwrap();
         assert_eq!((refused.status, &refused.body[..]), (550, &b"5.1.1 nobody"[..]));
     }
@@ -379,7 +378,7 @@ pub(crate) mod tests {
         roots.add(CertificateDer::from_pem_slice(made.certificate.as_bytes()).unwrap()).unwrap();
         let client = ClientConfig::builder().with_root_certificates(roots).with_no_client_auth();
         let client = Arc::new(client);
-        // The first server takes anybody, the second one those whom it knows.
+        // The first server accepts any client; the second requires a client certificate.
         for clients in [None, Some(&*authorities)] {
             let server = web::server(&certificate, &key, clients, &versions).unwrap();
             let listener = TcpListener::bind("127.0.0.1:0").unwrap();

@@ -1,6 +1,6 @@
-//! Documents that all nodes of a cluster got, in a node's folder: laid out as rules and indicators
-//! are in a state folder, so that whoever reads one reads the other; the targets that are told of
-//! findings; and what responses act with.
+//! A node's local copies of cluster-wide documents: rules, indicator lists, notification channels
+//! and response integrations. Rules and indicators have the same layout as in a state directory, so
+//! the same code reads both.
 
 use cluster::BoxFuture;
 use flate2::Compression;
@@ -14,22 +14,22 @@ use std::io::{self, Read as _, Write as _};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-/// The folder in that of a node.
+/// The subdirectory of the data directory.
 const FOLDER: &str = "agreed";
 
-/// The file that says which documents are there.
+/// The index of stored documents.
 const INDEX: &str = "documents.json";
 
-/// Rules that were added, and which are off.
+/// The document of added and disabled rules.
 pub const RULES: &str = "rules.json";
 
-/// What the names of lists of indicators begin with: their folder.
+/// The name prefix, and directory, of indicator lists.
 pub const LISTS: &str = "indicators/";
 
-/// What they end with.
+/// The name suffix of indicator lists.
 const ENDING: &str = ".jsonl";
 
-/// Bytes of a document: some ten million indicators.
+/// The largest document: about ten million indicators.
 const MOST_BYTES: u64 = 1 << 30;
 
 /// The document that configures responses.
@@ -54,51 +54,51 @@ pub trait DocumentOwner: Send + Sync {
     ) -> BoxFuture<'a, Result<(), String>>;
 }
 
-/// The documents of a node.
+/// A node's document directory.
 #[derive(Debug)]
 pub struct Documents {
     folder: PathBuf,
     there: There,
 }
 
-/// What is there: hashes of packed documents by name.
+/// The hash of each stored document's compressed form, by name.
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct There(BTreeMap<String, String>);
 
-/// Where a node with this data folder keeps them.
+/// Returns the document directory within the data directory.
 pub fn folder(data: &Path) -> PathBuf {
     data.join(FOLDER)
 }
 
-/// The name of a document that is put aside.
+/// Returns the name of a quarantined document.
 fn aside(name: &str) -> String {
     format!("{name}.unread")
 }
 
-/// Whether rules or a list of indicators may have this name, which is its path in the folder.
+/// Returns whether `name` is a valid name, and relative path, for rules or an indicator list.
 pub fn is_name(name: &str) -> bool {
     let list = name.strip_prefix(LISTS).and_then(|rest| rest.strip_suffix(ENDING));
     name == RULES || list.is_some_and(super::indicators::is_name)
 }
 
-/// Whether a document has secrets, which are for nodes alone: a target that is told of findings, or
-/// what responses act with. Nobody reads these as rules.
+/// Returns whether a document holds secrets that only nodes may read: a notification channel or the
+/// response integrations. These are never loaded as rules.
 pub fn is_private(name: &str) -> bool {
     target_of(name).is_some() || name == RESPONSE_CONFIG
 }
 
-/// A document as it is handed over.
+/// Compresses a document for upload.
 pub fn pack(text: &[u8]) -> Vec<u8> {
     let mut packed = GzEncoder::new(Vec::new(), Compression::default());
-    // Writing to memory does not fail.
+    // Writing to memory cannot fail.
     let _ = packed.write_all(text);
     packed.finish().unwrap_or_default()
 }
 
-/// What was packed.
+/// Decompresses a document.
 ///
 /// # Errors
-/// When it is damaged, or larger than any document.
+/// Fails if it is corrupt or too large.
 pub fn unpack(packed: &[u8]) -> io::Result<Vec<u8>> {
     let mut text = Vec::new();
     GzDecoder::new(packed).take(MOST_BYTES + 1).read_to_end(&mut text)?;
@@ -109,27 +109,27 @@ pub fn unpack(packed: &[u8]) -> io::Result<Vec<u8>> {
 }
 
 impl Documents {
-    /// Those in a node's data folder.
+    /// Opens the documents in a node's data directory.
     pub fn open(data: &Path) -> Self {
         let folder = folder(data);
-        // What is not known to be there is written anew.
+        // Documents missing from the index are written again.
         let there = fs::read(folder.join(INDEX)).ok();
         let there = there.and_then(|bytes| serde_json::from_slice(&bytes).ok()).unwrap_or_default();
         Self { folder, there }
     }
 
-    /// Whether the document with this hash is there.
+    /// Returns whether the document is stored with this hash.
     pub fn has(&self, name: &str, hash: &str) -> bool {
         self.there.0.get(name).is_some_and(|there| there == hash)
     }
 
-    /// The hash of a document, and it, packed, if it is there.
+    /// Returns a stored document's hash and compressed content.
     pub fn get(&self, name: &str) -> Option<(String, Vec<u8>)> {
         let text = fs::read(self.folder.join(name)).ok()?;
         Some((self.there.0.get(name)?.clone(), pack(&text)))
     }
 
-    /// The text of a document, if it is there with this hash.
+    /// Returns a document's content if it is stored with this hash.
     pub fn text(&self, name: &str, hash: &str) -> Option<Vec<u8>> {
         self.has(name, hash).then(|| fs::read(self.folder.join(name)).ok())?
     }
@@ -137,7 +137,7 @@ impl Documents {
     /// Removes a document.
     ///
     /// # Errors
-    /// When it cannot be removed.
+    /// Fails on an I/O error.
     pub fn remove(&mut self, name: &str) -> Result<(), Error> {
         let path = self.folder.join(name);
         match fs::remove_file(&path) {
@@ -149,21 +149,21 @@ impl Documents {
         self.note()
     }
 
-    /// The hashes of those that are there and have secrets.
+    /// Returns the hashes of the stored documents that hold secrets.
     pub fn private(&self) -> impl Iterator<Item = &str> {
         let private = self.there.0.iter().filter(|(name, _)| is_private(name));
         private.map(|(_, hash)| hash.as_str())
     }
 
-    /// Whether there are just these.
+    /// Returns whether exactly these documents are stored. `names` must be sorted.
     pub fn are<'n>(&self, names: impl Iterator<Item = &'n str>) -> bool {
         names.eq(self.there.0.keys().map(String::as_str))
     }
 
-    /// Writes a packed document in the place of an earlier one.
+    /// Decompresses and stores a document, replacing any earlier version.
     ///
     /// # Errors
-    /// When it is none, or cannot be written.
+    /// Fails if the name or content is invalid, or writing fails.
     pub fn put(&mut self, name: &str, hash: &str, packed: &[u8]) -> Result<(), Error> {
         let path = self.folder.join(name);
         let io = |error| Error::Io { path: path.clone(), error };
@@ -173,7 +173,7 @@ impl Documents {
         }
         let text = unpack(packed).map_err(io)?;
         fs::create_dir_all(path.parent().unwrap_or(&self.folder)).map_err(io)?;
-        // Until it is noted, it is not there.
+        // Unlist the document while it is being replaced.
         self.there.0.remove(name);
         self.note()?;
         write(&path, &text, is_private)?;
@@ -181,21 +181,20 @@ impl Documents {
         self.note()
     }
 
-    /// Puts a document aside that cannot be read: whoever reads rules does not find it any more,
-    /// and a person does.
+    /// Renames an unreadable document, so that it is not loaded but can still be inspected.
     ///
     /// # Errors
-    /// When the file cannot be moved.
+    /// Fails if the file cannot be renamed.
     pub fn set_aside(&mut self, name: &str) -> Result<(), Error> {
         self.there.0.remove(name);
         self.note()?;
         self.rename(name, &aside(name))
     }
 
-    /// Puts all aside, noted or not; says how many there were.
+    /// Quarantines all rules and lists, whether indexed or not, and returns their number.
     ///
     /// # Errors
-    /// As [`Self::set_aside`].
+    /// See [`Self::quarantine`].
     pub fn set_all_aside(&mut self) -> Result<usize, Error> {
         let lists = fs::read_dir(self.folder.join(LISTS)).into_iter().flatten().flatten();
         let lists = lists.filter_map(|list| Some(format!("{LISTS}{}", list.file_name().to_str()?)));
@@ -215,10 +214,10 @@ impl Documents {
         }
     }
 
-    /// Removes all others than these; says whether there were any.
+    /// Removes all documents except `names`, and returns whether any were removed.
     ///
     /// # Errors
-    /// When one cannot be removed.
+    /// Fails on an I/O error.
     pub fn keep<'n>(&mut self, names: impl Iterator<Item = &'n str>) -> Result<bool, Error> {
         let names: Vec<&str> = names.collect();
         let gone: Vec<String> =
@@ -240,13 +239,13 @@ pub fn channel_document(name: &str) -> String {
     format!("{CHANNELS}{name}{CHANNEL_SUFFIX}")
 }
 
-/// The target that a document is of, if it is of one.
+/// Returns the channel name if `document` is a channel's document.
 pub fn target_of(document: &str) -> Option<&str> {
     let name = document.strip_prefix(CHANNELS)?.strip_suffix(CHANNEL_SUFFIX)?;
     is_channel_name(name).then_some(name)
 }
 
-/// Whether a target may have this name: it is part of the names of files.
+/// Returns whether `name` is a valid channel name. It becomes part of file names.
 pub fn is_channel_name(name: &str) -> bool {
     let fits = |c: u8| c.is_ascii_lowercase() || c.is_ascii_digit() || c == b'-' || c == b'_';
     (1..=MAX_CHANNEL_NAME_BYTES).contains(&name.len()) && name.bytes().all(fits)
@@ -267,7 +266,7 @@ mod tests {
         assert!(all.put(RULES, "3", b"not packed").is_err());
         let mut again = Documents::open(data.path());
         assert!(again.has(feed, "2") && !again.has(feed, "1") && again.has(RULES, "1"));
-        // One that cannot be read is out of the way, and not lost.
+        // A quarantined document is hidden but not deleted.
         again.set_aside(feed).unwrap();
         assert!(!again.has(feed, "2") && !folder(data.path()).join(feed).exists());
         again.put(feed, "2", &pack(b"list")).unwrap();

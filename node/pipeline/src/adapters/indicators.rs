@@ -1,7 +1,6 @@
-//! Lists of indicators on this host: files as others publish them, and those that are kept in a
-//! state folder for later runs.
+//! Reads published indicator files, and stores indicator lists in a state directory.
 //!
-//! A kept list is text: a line about the list, then an indicator a line, as JSON.
+//! A stored list is JSON Lines: a header, then one indicator per line.
 
 use host::{Clock as _, Place, SystemClock, walk};
 use indicators::{Account, Builder, Indicator, LeftOut};
@@ -13,82 +12,72 @@ use text::visible;
 use threat::Timestamp;
 use unpacking::{Source, Unpacked};
 
-/// The folder of lists in a state folder.
+/// The subdirectory of the state directory.
 const FOLDER: &str = "indicators";
 
-/// What the names of kept lists end with.
+/// The file extension of stored lists.
 const ENDING: &str = "jsonl";
 
-/// The format of kept lists.
+/// The format version of stored lists.
 const VERSION: u8 = 1;
 
-/// Bytes of a list that are read: some ten million indicators.
+/// The largest list: about ten million indicators.
 const MOST_BYTES: u64 = 1 << 30;
 
-/// Zero bytes tolerated in a list. They are skipped, so [`MOST_BYTES`] does not bound them.
+/// Zero bytes tolerated in a list. They are skipped, so [`MAX_BYTES`] does not bound them.
 const MAX_ZEROS: u64 = 1 << 20;
 
 /// The reason under which unreadable members of an archive and similar damage are reported.
 const DAMAGED: &str = "damaged or unreadable parts of the file";
 
-/// Bytes of a list's name.
 const NAME_BYTES: usize = 64;
 
-/// Why a list cannot be read or kept.
+/// A failure to read or store an indicator list.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The host says no.
     #[error("{path}: {source}")]
     Io {
-        /// Where.
         path: PathBuf,
-        /// What it said.
         source: io::Error,
     },
-    /// Not a file that could be read.
+    /// The file cannot be decompressed or decoded.
     #[error("{0}: {1}")]
     Read(String, unpacking::Error),
     /// The list would match nothing.
     #[error("{0}: no usable indicator{1}; nothing was changed")]
     Empty(PathBuf, String),
-    /// There is nothing at all.
+    /// The path contains no files.
     #[error("{0}: no file with indicators")]
     Nothing(PathBuf),
-    /// Longer than any list.
     #[error("{0}: more than {MOST_BYTES} bytes; split the list")]
     TooLong(String),
-    /// It holds no indicators.
+    /// The file contains no indicators.
     #[error("{path}: {source}")]
     None {
-        /// The file.
         path: String,
-        /// Why.
         source: indicators::Error,
     },
-    /// Not a name for a file.
+    /// The name is not a valid file name.
     #[error("{0:?} is no name for a list: use up to {NAME_BYTES} letters, digits, '-', '_', '.'")]
     Name(String),
-    /// There is one already.
     #[error("there is a list {0} already; `watchfire indicators update {0}` reads it again")]
     Exists(String),
-    /// There is none.
     #[error("there is no list {0}{1}")]
     Unknown(String, String),
-    /// Written by another version, or by hand.
+    /// The list was written by another release or by hand.
     #[error("{0}: not a list of this version; add it again with `watchfire indicators`")]
     Format(PathBuf),
 }
 
-/// What is known of a kept list.
+/// The metadata of a stored list.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Listed {
-    /// Its name.
     pub name: String,
-    /// Where it was read from.
+    /// The path it was imported from.
     pub source: PathBuf,
-    /// When.
+    /// The time of the last import.
     pub updated: Timestamp,
-    /// What it held.
+    /// The counts of accepted and skipped entries.
     #[serde(flatten)]
     pub account: Account,
 }
@@ -100,10 +89,10 @@ struct Head {
     list: Listed,
 }
 
-/// Gives the indicators of a file, or of all files in a folder, to `take`; packed ones, too.
+/// Passes each indicator in a file or directory to `emit`. Compressed files are supported.
 ///
 /// # Errors
-/// Any [`Error`].
+/// Fails if a file is unreadable, too large or contains no indicators.
 pub fn read(path: &Path, take: &mut dyn FnMut(Indicator)) -> Result<Account, Error> {
     let mut all = Account::default();
     let found = walk(&[path.to_owned()]);
@@ -143,19 +132,18 @@ fn bytes(place: &Place) -> Result<(Vec<u8>, Vec<String>), Error> {
     Ok((bytes, text.problems()))
 }
 
-/// Whether a list may have this name.
+/// Returns whether `name` is a valid list name.
 pub fn is_name(name: &str) -> bool {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"-_.".contains(&b);
     let fits = (1..=NAME_BYTES).contains(&name.len()) && name.bytes().all(plain);
     fits && !name.starts_with('.')
 }
 
-/// The lists of a state folder.
+/// The indicator lists in a state directory.
 #[derive(Clone, Debug)]
 pub struct Lists(PathBuf);
 
 impl Lists {
-    /// Those of this state folder.
     pub fn of(state: &Path) -> Self {
         Self(state.join(FOLDER))
     }
@@ -167,10 +155,10 @@ impl Lists {
         Ok(self.0.join(format!("{name}.{ENDING}")))
     }
 
-    /// All of them, by name.
+    /// Returns all lists, sorted by name.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if a list is unreadable.
     pub fn all(&self) -> Result<Vec<Listed>, Error> {
         let entries = match fs::read_dir(&self.0) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => return Ok(Vec::new()),
@@ -187,10 +175,10 @@ impl Lists {
         Ok(all)
     }
 
-    /// Keeps a list under a name that no other has.
+    /// Imports a new list.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the name is invalid or taken, or the import fails.
     pub fn add(&self, name: &str, source: &Path) -> Result<Listed, Error> {
         if self.path(name)?.exists() {
             return Err(Error::Exists(name.to_owned()));
@@ -198,11 +186,10 @@ impl Lists {
         self.put(name, source)
     }
 
-    /// Reads a list again, from where it was or from another place. Until that is done the former
-    /// one is there.
+    /// Reimports a list, from `source` or its original path, and replaces it atomically.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the list does not exist or the import fails.
     pub fn update(&self, name: &str, source: Option<&Path>) -> Result<Listed, Error> {
         let path = self.path(name)?;
         if !path.exists() {
@@ -217,7 +204,7 @@ impl Lists {
     /// Removes a list.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if the list does not exist or cannot be deleted.
     pub fn remove(&self, name: &str) -> Result<(), Error> {
         let path = self.path(name)?;
         match fs::remove_file(&path) {
@@ -264,10 +251,10 @@ impl Lists {
         Ok(head.list)
     }
 
-    /// Adds all lists to a set.
+    /// Adds all lists to `builder`.
     ///
     /// # Errors
-    /// Any [`Error`].
+    /// Fails if a list is unreadable.
     pub fn load(&self, builder: &mut Builder) -> Result<(), Error> {
         for list in self.all()? {
             let path = self.path(&list.name)?;
@@ -291,7 +278,7 @@ fn text(path: &Path) -> Result<String, Error> {
     fs::read_to_string(path).map_err(io_error(path))
 }
 
-/// What the first line tells, and the others.
+/// Parses the header line and returns it with the remaining text.
 fn head<'t>(text: &'t str, path: &Path) -> Result<(Listed, &'t str), Error> {
     let (first, rest) = text.split_once('\n').unwrap_or((text, ""));
     match serde_json::from_str(first) {
@@ -323,7 +310,7 @@ mod tests {
         fs::write(&file, "203.0.113.10\n").unwrap();
         lists.update("feed", None).unwrap();
         assert_eq!(len(), 1);
-        // A file that holds none changes nothing.
+        // A file without indicators leaves the list unchanged.
         fs::write(&file, "nonsense\n").unwrap();
         assert!(matches!(lists.update("feed", None), Err(Error::None { .. })));
         assert_eq!(len(), 1);

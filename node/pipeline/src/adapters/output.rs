@@ -1,5 +1,5 @@
-//! The findings file: appended to, and cut back after a kill to what was acknowledged. It may be
-//! rotated at any time, by renaming it or by emptying it after a copy was made.
+//! The findings output file. It is append-only, and is truncated to its committed length after a
+//! crash. It may be rotated at any time, by rename or by copy and truncate.
 
 use host::siblings::id;
 use std::fs::{self, File, OpenOptions};
@@ -7,8 +7,8 @@ use std::io::{self, Seek, SeekFrom, Write};
 use std::os::unix::fs::FileExt;
 use std::path::{Path, PathBuf, absolute};
 
-/// The name of the checkpoint that holds up to where the file at `path` was acknowledged, however
-/// the path is written.
+/// Returns the key of the checkpoint that holds the committed length of `path`, independent of how
+/// the path is spelled.
 pub fn checkpoint_name(path: &Path) -> String {
     let full = absolute(path).unwrap_or_else(|_| path.to_owned());
     format!("output/{}", full.display())
@@ -29,21 +29,21 @@ impl Output {
         Self { name: "-".into(), path: PathBuf::new(), file: None, length: 0 }
     }
 
-    /// A fresh file at `path`; what was there is replaced.
+    /// Creates the file at `path`, replacing any existing one.
     ///
     /// # Errors
-    /// When it cannot be created.
+    /// Fails if it cannot be created.
     pub fn create(path: &Path) -> io::Result<Self> {
         let file = File::create(path)?;
         Ok(Self::to(path, file, 0))
     }
 
-    /// Goes on with the file at `path`. A checkpoint says how much of it was acknowledged: what was
-    /// written after that is cut off, since it will be told again. When no line ends there, it is
-    /// another file, begun later, and stays whole; so does one of which nothing is known.
+    /// Reopens the file at `path` and truncates it to the length in `checkpoint`, since later lines
+    /// will be written again. The file is left intact if there is no checkpoint, or if no line ends
+    /// at that length, which means that it is a newer file.
     ///
     /// # Errors
-    /// When it cannot be opened or cut.
+    /// Fails if it cannot be opened or truncated.
     pub fn resume(path: &Path, checkpoint: Option<Vec<u8>>) -> io::Result<Self> {
         let length = checkpoint.and_then(|bytes| Some(u64::from_le_bytes(bytes.try_into().ok()?)));
         let Some(length) = length else {
@@ -68,15 +68,15 @@ impl Output {
         Self { name: path.display().to_string(), path: path.to_owned(), file: Some(file), length }
     }
 
-    /// The checkpoint that says how much of it is there, with its name.
+    /// Returns the key and value of the checkpoint for the current length.
     pub fn checkpoint(&self) -> (String, Vec<u8>) {
         (checkpoint_name(&self.path), self.length.to_le_bytes().to_vec())
     }
 
-    /// Appends lines; a file is synced, so that the store never knows of lines that are not there.
+    /// Appends lines and fsyncs them, so that the store never refers to missing lines.
     ///
     /// # Errors
-    /// When writing or syncing fails; neither is tried again.
+    /// Fails if writing or syncing fails. Neither is retried.
     pub fn append(&mut self, lines: &str) -> io::Result<()> {
         if lines.is_empty() {
             return Ok(());
@@ -94,8 +94,8 @@ impl Output {
         Ok(())
     }
 
-    /// Goes on with the file that is at its path now, and at its end; with the old one as long as
-    /// there is no other that can be written to.
+    /// Moves to the end of the file that is currently at the path. Keeps the old file until a new
+    /// one can be opened.
     fn rotated(&mut self) -> io::Result<()> {
         let Some(file) = &mut self.file else { return Ok(()) };
         let own = file.metadata()?;
@@ -116,7 +116,7 @@ impl Output {
     }
 }
 
-/// Syncs a file; a pipe or a terminal that was named has nothing to sync.
+/// Fsyncs a file. Pipes and terminals need no sync.
 fn synced(file: &File) -> io::Result<()> {
     match file.sync_data() {
         Err(e) if e.kind() == io::ErrorKind::InvalidInput => Ok(()),
@@ -153,7 +153,7 @@ mod tests {
         let mut output = Output::resume(&path, Some(acknowledged)).unwrap();
         output.append("three\n").unwrap();
         assert_eq!(std::fs::read_to_string(&path).unwrap(), "one\nthree\n");
-        // What was acknowledged was in a file that has been rotated away since.
+        // The checkpoint refers to a file that was rotated away.
         for other in [Some(6_u64.to_le_bytes().to_vec()), None] {
             Output::resume(&path, other).unwrap().append("four\n").unwrap();
         }
@@ -170,11 +170,11 @@ mod tests {
         output.append("two\n").unwrap();
         assert_eq!(fs::read_to_string(&old).unwrap(), "one\n");
         assert_eq!((fs::read_to_string(&path).unwrap(), output.length), ("two\n".into(), 4));
-        // A copy was made, and the file emptied.
+        // Copy and truncate.
         File::options().write(true).open(&path).unwrap().set_len(0).unwrap();
         output.append("three\n").unwrap();
         assert_eq!((fs::read_to_string(&path).unwrap(), output.length), ("three\n".into(), 6));
-        // Renamed, and nothing can be made in its place yet.
+        // Renamed, and no new file can be created yet.
         fs::rename(&path, folder.path().join("older")).unwrap();
         fs::create_dir(&path).unwrap();
         output.append("four\n").unwrap();

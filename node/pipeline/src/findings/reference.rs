@@ -1,45 +1,42 @@
-//! The way back from a text to a finding: which one a person means, and what is stored in its JSON.
+//! Parses references to findings, and the verdicts stored in a finding's JSON.
 
 use super::Stored;
 use serde_json::Value;
 use threat::ThreatId;
 
-/// Fewer digits of an id name too many findings.
+/// The shortest ID prefix. Shorter ones match too many findings.
 const PREFIX_DIGITS: usize = 6;
 
-/// Longest text taken for a finding's JSON: an unbounded line is not a finding.
+/// The longest accepted JSON line, in bytes.
 const JSON_BYTES: usize = 1 << 20;
 
-/// Why a text names no finding, or holds nothing to score again.
+/// A failure to parse a finding reference or its stored verdicts.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Neither an id, nor a beginning of one, nor a JSON object.
+    /// The text is not an ID, an ID prefix or a JSON object.
     #[error(
         "{0:?} is not a finding id: give at least {PREFIX_DIGITS} of its 32 hex digits, or its JSON"
     )]
     NotAnId(String),
-    /// JSON, but no finding of ours.
+    /// The JSON is not a Watchfire finding.
     #[error("the JSON has no finding_info.uid of 32 hex digits")]
     NoUid,
-    /// Not JSON.
     #[error("not a JSON object: {0}")]
     Json(#[from] serde_json::Error),
-    /// Longer than any finding.
     #[error("{0} bytes are no finding")]
     TooLong(usize),
 }
 
-/// How a person named a finding.
+/// A user's reference to a finding.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FindingRef {
-    /// Its whole id.
     Id(ThreatId),
-    /// The first hex digits of its id, lower case, at least six.
+    /// At least six leading hex digits of the ID, in lower case.
     Prefix(String),
 }
 
 impl FindingRef {
-    /// Whether this names the finding of that id.
+    /// Returns whether this refers to `id`.
     pub fn matches(&self, id: ThreatId) -> bool {
         match self {
             Self::Id(own) => *own == id,
@@ -48,8 +45,8 @@ impl FindingRef {
     }
 }
 
-/// Reads which finding `text` names: an id (32 hex digits), at least six digits that it begins
-/// with, or a finding's JSON line. An id copied from the report may carry its `f-`.
+/// Parses an ID (32 hex digits), a prefix of at least six digits, or a finding's JSON line. The
+/// `f-` that reports put before IDs is accepted.
 pub fn parse_finding_id(text: &str) -> Result<FindingRef, Error> {
     let text = text.trim();
     if text.starts_with('{') {
@@ -80,7 +77,7 @@ fn parse(line: &str) -> Result<Value, Error> {
     Ok(serde_json::from_str(line)?)
 }
 
-/// The verdicts in a finding's JSON line, ready to be scored again; empty when it holds none.
+/// Returns the verdicts stored in a finding's JSON line, if any, for rescoring.
 pub fn stored_examples(line: &str) -> Result<Vec<Stored>, Error> {
     let mut value = parse(line.trim())?;
     match value.pointer_mut("/unmapped/watchfire/examples") {

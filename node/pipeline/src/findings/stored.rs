@@ -1,26 +1,22 @@
-//! What a verdict needs to be scored again, as it stands under `unmapped.watchfire.examples`.
+//! The format of the verdicts under `unmapped.watchfire.examples`.
 
 use serde::{Deserialize, Serialize};
 use threat::{Example, Replay, RuleHit, VerdictSource, Vote};
 
-/// What a verdict needs to be scored again, as it stands in a finding.
+/// A verdict as stored in a finding, with the inputs needed to rescore it.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Stored {
     /// Event time in microseconds.
     pub micros: i64,
-    /// Class of the event.
     pub class: threat::EventClass,
-    /// The source's name.
     pub source: String,
-    /// 1-based line in it.
+    /// The 1-based line number in the source.
     pub line: u64,
-    /// Byte offset in it.
+    /// The byte offset in the source.
     pub offset: u64,
-    /// Who decided.
     pub decided_by: VerdictSource,
     /// The ensemble's score.
     pub score: f32,
-    /// The three votes.
     pub votes: [Vote; 3],
     /// The bundle and snapshot, 16 hex digits.
     pub bundle: String,
@@ -28,7 +24,7 @@ pub struct Stored {
     pub inputs: String,
     /// Rules that matched.
     pub rules: Vec<RuleHit>,
-    /// What the voters saw; category hashes as 16 hex digits each.
+    /// The model inputs.
     pub replay: StoredReplay,
 }
 
@@ -39,9 +35,8 @@ pub struct StoredReplay {
     pub numeric: Vec<f32>,
     /// Category hashes in the schema's order, 16 hex digits each.
     pub categories: Vec<String>,
-    /// The event's token.
     pub token: u16,
-    /// The entity's tokens before it.
+    /// The entity's preceding tokens.
     pub history: Vec<u16>,
 }
 
@@ -57,7 +52,7 @@ impl From<&Replay> for StoredReplay {
 }
 
 impl StoredReplay {
-    /// The inputs as the voters take them; `None` when a hash is not hex.
+    /// Returns the model inputs, or `None` if a hash is not valid hex.
     pub fn inputs(&self) -> Option<Replay> {
         let categories = self.categories.iter().map(|c| u64::from_str_radix(c, 16).ok());
         Some(Replay {

@@ -6,67 +6,67 @@ use text::time;
 use threat::{Classification, DetectorKind, Severity, Text, ThreatId};
 use utoipa::ToSchema;
 
-/// A threat for programs.
+/// A finding.
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
 pub struct ThreatView {
-    /// Its id, of 32 digits.
+    /// The finding's ID: 32 hex digits.
     #[schema(value_type = String)]
     id: ThreatId,
-    /// What it is about.
+    /// The entity that the finding is about.
     entity: EntityView,
-    /// The kind of events that it was found in.
+    /// The class of attack, such as `scan`.
     class: &'static str,
-    /// The technique of MITRE ATT&CK.
+    /// The MITRE ATT&CK technique.
     #[schema(value_type = Option<String>)]
     technique: Option<Text>,
-    /// As an analyst set it, or as the verdicts have it.
+    /// The effective severity: the analyst's override, or else the detected severity.
     severity: String,
-    /// As the verdicts have it.
+    /// The detected severity.
     severity_of_verdicts: String,
-    /// How far from ordinary the events are; 0 where rules alone decided.
+    /// The anomaly score; 0 if only rules matched.
     score: f32,
     /// The time of the first event.
     first_seen: String,
     /// The time of the last event.
     last_seen: String,
-    /// How many events were judged to be a threat.
+    /// The number of matching events.
     verdicts: u64,
-    /// The detectors that did.
+    /// The detectors that flagged at least one event.
     voters: Vec<&'static str>,
-    /// Some of the targets.
+    /// A sample of the targets.
     #[schema(value_type = Object)]
     targets: regions::threats::Sample,
-    /// About how many there are.
+    /// The approximate number of distinct targets.
     distinct_targets: u64,
     /// The rules that matched.
     #[schema(value_type = Object)]
     rules: regions::threats::Sample,
     /// `open`, `in-progress` or `closed`.
     status: &'static str,
-    /// Who works on it.
+    /// The assigned user.
     #[schema(value_type = Option<String>)]
     assignee: Option<Text>,
-    /// What an analyst classified it as.
+    /// The analyst's classification.
     #[schema(value_type = Option<String>)]
     classification: Option<Classification>,
-    /// What analysts said, and when.
+    /// The triage fields with the time of their last change.
     #[schema(value_type = Option<Object>)]
     handled: Option<Handling>,
 }
 
 impl ThreatView {
-    /// What analysts said, and when.
+    /// Returns the triage state.
     pub const fn handled(&self) -> Option<&Handling> {
         self.handled.as_ref()
     }
 }
 
-/// An entity for programs.
+/// The entity that a finding is about.
 #[derive(Clone, Debug, PartialEq, Serialize, ToSchema)]
 struct EntityView {
-    /// A host, an account or a source.
+    /// The kind of entity: a host, an account or a source.
     kind: &'static str,
-    /// Its name or address.
+    /// The entity's name or address.
     name: String,
 }
 
@@ -96,12 +96,12 @@ impl From<&Record> for ThreatView {
     }
 }
 
-/// A severity as it is typed.
+/// Returns a severity's name as used in the CLI and API.
 pub fn level(severity: Severity) -> String {
     severity.name().to_lowercase()
 }
 
-/// A status as it is typed.
+/// Returns a status's name as used in the CLI and API.
 pub const fn status(status: Status) -> &'static str {
     match status {
         Status::Open => "open",
@@ -110,7 +110,7 @@ pub const fn status(status: Status) -> &'static str {
     }
 }
 
-/// An analyst's classification, in words.
+/// Returns a classification's display name.
 pub const fn classification(label: Option<Classification>) -> &'static str {
     match label {
         Some(Classification::TruePositive) => "true positive",
@@ -119,7 +119,7 @@ pub const fn classification(label: Option<Classification>) -> &'static str {
     }
 }
 
-/// The detectors that judged some of its events to be threats.
+/// Returns the detectors that flagged at least one of a finding's events.
 pub fn voters(r: &Record) -> Vec<&'static str> {
     let voted = |d: &&DetectorKind| r.voters & (1 << **d as u16) != 0;
     DetectorKind::ALL.iter().filter(voted).map(|d| d.name()).collect()

@@ -1,12 +1,12 @@
-//! When a log begins, told without reading it.
+//! Determines a log's start time without reading all of it.
 
 use host::part::length;
 use host::{ByteSource, Place};
 use intake::{Decoder, Options};
 use threat::{SourceId, Timestamp};
 
-/// When the first records of a file are from; `None` when they tell no time, or can be read only
-/// once.
+/// Returns the time of a file's first records, or `None` if they have no time or the input can only
+/// be read once.
 pub fn beginning(place: &Place, options: &Options) -> Option<Timestamp> {
     let Place::File(path) = place else { return None };
     length(path).ok()??;

@@ -1,18 +1,16 @@
-//! Why an input cannot be read on.
+//! Input errors.
 
-/// What went wrong with an input as a whole.
+/// A failure of an input as a whole.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Its socket can no longer be read.
+    /// The socket failed.
     #[error("datagrams: {0}")]
     Datagrams(std::io::Error),
-    /// It cannot be read.
     #[error(transparent)]
     Read(#[from] host::read::Error),
-    /// It cannot be followed.
     #[error(transparent)]
     Follow(#[from] host::follow::Error),
-    /// A stored position is not readable.
+    /// A stored position is invalid.
     #[error("stored position: {0}")]
     Position(String),
     /// A blocking read panicked.
@@ -20,7 +18,7 @@ pub enum Error {
     Panicked,
 }
 
-/// An error without the input's name, for places where that stands already.
+/// Formats an error without the input's name, for contexts that already show it.
 pub fn reason(name: &str, error: &Error) -> String {
     let text = error.to_string();
     let bare = text.strip_prefix(name).and_then(|rest| rest.strip_prefix(": "));

@@ -9,8 +9,8 @@ use host::{FollowCheckpoint, Packing, Segment};
 use std::path::Path;
 use store::Store;
 
-/// The name under which a finite run stores the end of a file. `detect` and `detect --follow` may
-/// spell the path differently.
+/// Returns the key under which a finite run stores the end of a file. The path is canonicalized,
+/// since `detect` and `detect --follow` may spell it differently.
 fn checkpoint_name(path: &Path) -> Option<String> {
     let path = path.canonicalize().ok()?;
     Some(format!("finite/{}", blake3::hash(path.as_os_str().as_encoded_bytes()).to_hex()))

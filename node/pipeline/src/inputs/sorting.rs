@@ -1,5 +1,4 @@
-//! Has the records of an input judged in the order of their time, whatever the order in which its
-//! writer put them, as far as it can be held or read again from its end.
+//! Sorts an input's records by time, within a bounded buffer or by rereading the file from its end.
 
 mod backwards;
 
@@ -11,44 +10,43 @@ use std::path::PathBuf;
 use threat::{EventBatch, SourceId};
 use tokio::task::spawn_blocking;
 
-/// Of a log that was sorted as far as it could be is told when more than one record in so many was
-/// late.
+/// An input is reported as unsorted if more than one record in this many is still late.
 const FEW_LATE: u64 = 20;
 
-/// Whether a file is read from its end.
+/// The state of reading a file from its end.
 enum Again {
     No,
-    /// When it turns out to run backwards.
+    /// Possible, if the file turns out to be in reverse order.
     Can(PathBuf),
     Does(Backwards),
 }
 
-/// What an attempt to go on from the end of a file came to.
+/// The result of a step of reverse reading.
 pub enum Turned {
-    /// The file is read from its beginning.
+    /// The file is being read forwards.
     No,
-    /// There is more to be had.
+    /// More data is available.
     More,
-    /// All of it was read.
+    /// The file is exhausted.
     Ended,
 }
 
-/// Puts the records of an input in order.
+/// Sorts the records of an input by time.
 pub struct Sorting {
     order: Order,
     again: Again,
-    /// Bytes that may be held.
+    /// The buffer limit, in bytes.
     pub room: usize,
 }
 
 impl Sorting {
-    /// Of an input that ends; `file` is where it can be read again.
+    /// Creates a sorter for a finite input. `file` is the path at which it can be reread.
     pub fn new(file: Option<PathBuf>) -> Self {
         let again = file.map_or(Again::No, Again::Can);
         Self { order: Order::new(weight), again, room: ROOM_BYTES }
     }
 
-    /// Bytes held.
+    /// Returns the buffered bytes.
     pub const fn held(&self) -> usize {
         self.order.held()
     }
@@ -57,7 +55,7 @@ impl Sorting {
         self.order.course() == Some(Course::Backwards)
     }
 
-    /// The next batch to be judged, of what the decoder has; with `last` it gets no more.
+    /// Returns the next sorted batch from the decoder. `last` means that no more input follows.
     pub fn next_batch(&mut self, decoder: &mut Decoder, last: bool) -> Option<EventBatch> {
         let last = last || matches!(self.again, Again::Does(_));
         loop {
@@ -75,11 +73,11 @@ impl Sorting {
         }
     }
 
-    /// Goes on with a file that runs backwards from its end. The decoder becomes one that has
-    /// counted all of it.
+    /// Reads the next part of a file in reverse time order. The first call replaces `decoder` with
+    /// one that has counted the whole file.
     ///
     /// # Errors
-    /// When it cannot be read on.
+    /// Fails if the file cannot be read.
     pub async fn turn(
         &mut self,
         id: SourceId,
@@ -90,7 +88,7 @@ impl Sorting {
             Again::Can(path) if self.runs_backwards() => {
                 let options = options.clone();
                 let found = spawn_blocking(move || Backwards::find(&path, id, &options)).await;
-                // Where that fails there is still what was read of it.
+                // On failure, continue with the records already read.
                 if let Ok(Some((parts, whole))) = found.map_err(|_| Error::Panicked)? {
                     (self.order, *decoder) = (Order::new(weight), whole);
                     self.again = Again::Does(parts);
@@ -112,7 +110,7 @@ impl Sorting {
         }
     }
 
-    /// What to say when so many of the events were late all the same.
+    /// Returns a warning if too many events were late despite sorting.
     pub fn problem(&self, late: u64, events: u64) -> Option<String> {
         let (how, then) = if self.runs_backwards() {
             (

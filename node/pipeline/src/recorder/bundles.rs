@@ -1,4 +1,4 @@
-//! The bundles in a state file: those that were trained here, and those of the cluster.
+//! Stores model bundles, both locally trained ones and the cluster's.
 
 use actors::detection::models::BundleKeeper;
 use actors::ports::{BoxFuture, Error};
@@ -9,24 +9,25 @@ use std::sync::{Arc, Mutex};
 use store::Store;
 use threat::{Timestamp, lock};
 
-/// Bundles kept in a state folder; older ones make room. A finding is explained by the bundle that
-/// judged it, so this is how many trainings back `explain` reaches. A cluster's count apart.
+/// Bundles retained per state directory; the oldest are evicted. A finding is explained by the
+/// bundle that scored it, so this bounds how far back `explain` reaches. Cluster bundles are
+/// counted separately.
 pub const BUNDLES_KEPT: usize = 64;
 
-/// Those of them that labels made of another one. Each change of a label may make one: they give
-/// way to one another, and not to what they were made of.
+/// The share of that limit for bundles derived by applying labels. Every label change may create
+/// one, so they only evict each other.
 const TAUGHT_KEPT: usize = 16;
 
-/// Bundles are put one after the other: trainings, labels and rollouts go on beside each other.
+/// Serializes writes, since training, feedback and rollouts run concurrently.
 static PUTTING: Mutex<()> = Mutex::new(());
 
-/// What the metadata of a bundle says that labels made of another one.
+/// The metadata key that marks a bundle derived by applying labels.
 const LABELLED: &str = "labelled";
 
-/// What the metadata of a bundle says that came from the cluster.
+/// The metadata key that marks a cluster bundle.
 const OF_CLUSTER: &str = "cluster";
 
-/// Keeps bundles where `explain` finds them; nowhere without a store.
+/// Stores bundles for `explain`, or discards them if there is no store.
 pub struct Bundles(pub Option<Arc<Store>>);
 
 impl BundleKeeper for Bundles {
@@ -41,20 +42,20 @@ impl BundleKeeper for Bundles {
     }
 }
 
-/// Stores a bundle under the next free number; one that is there already is not stored again.
+/// Stores a bundle under the next free version, unless it is already stored.
 ///
 /// # Errors
-/// When the store fails, or the bundle cannot be encoded.
+/// Fails if the store fails or the bundle cannot be encoded.
 pub fn keep_bundle(store: &Store, bundle: &Bundle) -> Result<(), Error> {
     let bytes = bundle.encode().map_err(|e| Error::Corrupt(e.to_string()))?;
     put(store, describe(bundle), &bytes, &[]).map_err(|e| Error::Storage(e.to_string()))
 }
 
-/// Stores a bundle that is of the cluster: `explain` finds it, and a node that starts again does
-/// not take it for what it learnt. Those that the cluster has `named` make no room for it.
+/// Stores a cluster bundle. `explain` can find it, but a restarting node does not mistake it for a
+/// locally trained one. Bundles in `pinned` are never evicted.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub fn keep_cluster_bundle(
     store: &Store,
     bundle: &Bundle,
@@ -94,7 +95,7 @@ fn put(
     Ok(())
 }
 
-/// What a bundle says of itself; the same bundle always says the same.
+/// Returns a bundle's metadata, which is deterministic.
 pub fn describe(bundle: &Bundle) -> serde_json::Value {
     let classes: BTreeMap<&str, serde_json::Value> = bundle
         .classes
@@ -115,10 +116,10 @@ pub fn describe(bundle: &Bundle) -> serde_json::Value {
     })
 }
 
-/// The stored bundle of that id.
+/// Loads the stored bundle with this ID.
 ///
 /// # Errors
-/// When the store fails or the bundle does not pass its checks.
+/// Fails if the store fails or the bundle is corrupt.
 pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
     let failed = |e: store::Error| Error::Storage(e.to_string());
     let view = store.view().map_err(failed)?;
@@ -135,10 +136,10 @@ pub fn find_bundle(store: &Store, id: u64) -> Result<Option<Bundle>, Error> {
     Ok(None)
 }
 
-/// The bundle that was trained last here; what labels made of one is made anew from it.
+/// Loads the latest locally trained bundle, without labels applied.
 ///
 /// # Errors
-/// When the store fails.
+/// Fails if the store fails.
 pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
     let view = store.view()?;
     for entry in view.bundles()?.iter().rev() {
@@ -147,7 +148,7 @@ pub fn latest_bundle(store: &Store) -> Result<Option<Bundle>, store::Error> {
             continue;
         }
         let Some(bytes) = view.blob(entry.hash)? else { continue };
-        // A bundle of another format is learnt anew.
+        // A bundle in another format is discarded and retrained.
         match Bundle::decode(&bytes) {
             Ok(bundle) if is_taught(&bundle) => {}
             bundle => return Ok(bundle.ok()),

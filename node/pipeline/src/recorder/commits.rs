@@ -1,4 +1,4 @@
-//! What a record has to have on disk, and the findings that are reported of it.
+//! Turns a detection record into a store commit and reports its findings.
 
 use super::feed::HOURS;
 use super::{Feed, Hours, NEWEST_CHECKPOINT, Reporting, SOURCE_CHECKPOINT, Sink};
@@ -9,28 +9,27 @@ use std::io::ErrorKind;
 use store::{Commit, LedgerEntry};
 use threat::{Counted, SourceId};
 
-/// Makes a commit of each record.
+/// Builds one commit per record.
 pub struct Commits {
-    /// The changes of findings, and what a run needs of them.
+    /// Tracks changes to findings.
     pub feed: Feed,
     reporting: Reporting,
     sinks: Vec<Box<dyn Sink>>,
     hours: Hours,
-    /// What a finite run saw by hour so far.
+    /// The hourly counts of a finite run so far.
     seen: BTreeMap<(SourceId, i64, Counted), u64>,
 }
 
 impl Commits {
-    /// Reports findings to `sinks`, and counts as `hours` says.
     pub fn new(reporting: Reporting, sinks: Vec<Box<dyn Sink>>, hours: Hours) -> Self {
         Self { feed: Feed::new(reporting), reporting, sinks, hours, seen: BTreeMap::new() }
     }
 
-    /// Reports the findings of a record and gives the commit that it needs; `ledger` accounts for
-    /// its events, and `name` gives a source's name.
+    /// Reports the findings of a record and returns its commit. `ledger` covers its events, and
+    /// `name` resolves source names.
     ///
     /// # Errors
-    /// When the output cannot be written.
+    /// Fails if the output cannot be written.
     pub fn of(
         &mut self,
         record: Record,
@@ -42,8 +41,8 @@ impl Commits {
         let mut commit = Commit { durable: follows || record.last, ..Commit::default() };
         for sink in &mut self.sinks {
             match sink.write(&changes) {
-                // Findings of a finite run are reported last: whoever stopped reading them (`head`)
-                // has what was wanted.
+                // A finite run reports its findings last, so a closed pipe (as with `head`) is not
+                // an error.
                 Err(e) if e.kind() == ErrorKind::BrokenPipe && !follows => {}
                 other => other.map_err(|e| Error::Storage(e.to_string()))?,
             }
@@ -58,7 +57,7 @@ impl Commits {
                 .extend(sources.map(|(n, at)| (format!("{SOURCE_CHECKPOINT}{n}"), at)));
             let newest = record.newest.map(|t| t.micros().to_le_bytes().to_vec());
             commit.checkpoints.extend(newest.map(|at| (NEWEST_CHECKPOINT.to_owned(), at)));
-            // What is accounted for already was counted by others.
+            // Events already in the ledger were counted by another node.
             if !ledger.is_empty() {
                 commit.hours = self.hours.of(&record.hours, name);
             }
@@ -68,7 +67,7 @@ impl Commits {
                     *self.seen.entry(key).or_default() += count;
                 }
             }
-            // Whole, so that a file that is read again counts once.
+            // Store totals instead of increments, so that rereading a file counts it once.
             if record.last {
                 commit.told_hours = self.hours.of(&self.seen, name);
             }

@@ -1,4 +1,4 @@
-//! The changes of findings, as one feed that sinks take, and what a run keeps of them.
+//! The change feed of findings, and the data that a run retains for its report.
 
 use crate::adapters::output::Output;
 use crate::findings::{self, Activity};
@@ -7,31 +7,30 @@ use std::collections::BTreeMap;
 use std::io;
 use threat::{Counted, Example, Severity, Threat, ThreatId};
 
-/// A finding that is new, has changed, or is over.
+/// A finding that was created, updated or closed.
 #[derive(Clone, Copy, Debug)]
 pub struct FindingChange<'a> {
-    /// What happened to it.
     pub activity: Activity,
-    /// The finding as it is now.
+    /// The finding's current state.
     pub threat: &'a Threat,
-    /// Its kept verdicts.
+    /// The finding's example verdicts.
     pub examples: &'a [Example],
 }
 
-/// Takes changes of findings.
+/// A consumer of the change feed.
 pub trait Sink: Send {
-    /// Writes changes. When it returns they are as safe there as the sink can make them.
+    /// Writes changes, as durably as the destination allows.
     ///
     /// # Errors
-    /// When they cannot be written; neither the changes nor those after them are offered again.
+    /// Fails if they cannot be written. Neither these nor later changes are offered again.
     fn write(&mut self, changes: &[FindingChange<'_>]) -> io::Result<()>;
 
-    /// Up to where it has the feed, under the sink's name: stored together with the verdicts, so
-    /// that after a kill it neither repeats nor misses a change.
+    /// Returns the writer's checkpoint key and position. It is committed with the verdicts, so that
+    /// a crash neither repeats nor skips a change.
     fn position(&self) -> (String, Vec<u8>);
 }
 
-/// OCSF findings, one JSON object a line.
+/// Writes OCSF findings, one JSON object per line.
 impl Sink for Output {
     fn write(&mut self, changes: &[FindingChange<'_>]) -> io::Result<()> {
         let mut lines = String::new();
@@ -47,56 +46,55 @@ impl Sink for Output {
     }
 }
 
-/// When findings are reported.
+/// The points at which findings are reported.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Reporting {
-    /// Once for each threat, at the end of the run, whole.
+    /// Once per finding, at the end of the run.
     AtTheEnd,
-    /// When a threat is new, gets more severe or matches another rule, and when its hour is over.
+    /// When a finding is created, becomes more severe or matches another rule, and when its hour
+    /// ends.
     AsTheyCome,
 }
 
-/// Threats and examples that a run kept for its report.
+/// The findings and examples that a run retains for its report.
 #[derive(Debug, Default)]
 pub struct Kept {
-    /// The threats, closed ones included.
+    /// All findings, including closed ones.
     pub threats: BTreeMap<ThreatId, Threat>,
-    /// Their examples.
     pub examples: BTreeMap<ThreatId, Vec<Example>>,
-    /// What a finite run saw by hour of event time, of the latest [`HOURS`] such counts.
+    /// A finite run's counts by hour of event time, limited to the latest [`MAX_HOURLY_COUNTS`].
     pub hours: BTreeMap<(i64, Counted), u64>,
 }
 
-/// Counts by hour that a run keeps: eleven years of hours of one class. Files with wrong years must
-/// not take memory.
+/// Hourly counts retained per run: eleven years of one class. This bounds the memory used by files
+/// with wrong dates.
 pub(super) const HOURS: usize = 100_000;
 
-/// Makes the feed of what is recorded.
+/// Derives the change feed from detection records.
 #[derive(Debug)]
 pub struct Feed {
     reporting: Reporting,
-    /// The severity and the number of rules that each finding had when it was last seen.
+    /// The last seen severity and rule count of each finding.
     reported: BTreeMap<ThreatId, (Severity, usize)>,
     kept: Kept,
 }
 
 impl Feed {
-    /// One that has reported nothing yet.
     pub fn new(reporting: Reporting) -> Self {
         Self { reporting, reported: BTreeMap::new(), kept: Kept::default() }
     }
 
-    /// Goes on with threats that an earlier process reported.
+    /// Restores the findings that an earlier process reported.
     pub fn resume(&mut self, known: &[Threat]) {
         self.reported.extend(known.iter().map(|t| (t.id, (t.severity, t.rules.kept.len()))));
     }
 
-    /// What was kept for a report, taken out.
+    /// Takes the data retained for the report.
     pub fn take_kept(&mut self) -> Kept {
         std::mem::take(&mut self.kept)
     }
 
-    /// Takes a record in, and gives the changes that it makes. [`Self::forget`] has to follow.
+    /// Applies a record and returns its changes. Call [`Self::forget`] afterwards.
     pub fn changes<'a>(&'a mut self, record: &'a Record) -> Vec<FindingChange<'a>> {
         let at_the_end = self.reporting == Reporting::AtTheEnd;
         self.keep(record, at_the_end);
@@ -141,7 +139,7 @@ impl Feed {
         }
     }
 
-    /// Lets go of findings that are over, once sinks have their last change.
+    /// Drops closed findings, after the writers have received their last change.
     pub fn forget(&mut self, closed: &[Threat]) {
         if self.reporting == Reporting::AsTheyCome {
             for threat in closed {

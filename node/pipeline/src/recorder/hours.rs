@@ -1,24 +1,22 @@
-//! What a record saw, hour by hour, as the store keeps it.
+//! Converts a record's counts to the store's hourly rows.
 
 use actors::ports::Clock;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 use threat::{Counted, HourCounts, SourceId};
 
-/// Who counts; by default nobody of a cluster.
+/// Attributes hourly counts to a node. The default is for standalone runs.
 #[derive(Clone, Debug, Default)]
 pub struct Hours {
-    /// The node's id.
     pub node: u64,
-    /// Its region.
     pub region: String,
-    /// What is dated in the future, by more than an hour, is counted as of the next hour: wrong
-    /// dates must not take the room of what comes. Without a clock it is counted as it is.
+    /// Clamps future dates to the next hour, so that wrong dates cannot crowd out real ones. `None`
+    /// disables clamping.
     pub clock: Option<Arc<dyn Clock>>,
 }
 
 impl Hours {
-    /// What is to be added to the hours of this node; `name` gives a source's name.
+    /// Returns the rows to add to this node's hourly counts. `name` resolves source names.
     pub fn of(
         &self,
         counts: &BTreeMap<(SourceId, i64, Counted), u64>,
@@ -75,7 +73,7 @@ mod tests {
         assert_eq!(told, [(5, 9, 7, 2), (6, 9, 1, 1)]);
         assert_eq!(found[0].counts[&("log 1".to_owned(), flows)], 4);
         assert_eq!(found[0].region, "eu");
-        // It is half past four.
+        // The time is 04:30.
         hours.clock = Some(Arc::new(Still));
         let found = hours.of(&counts, |_| "log".into());
         assert_eq!(found.iter().map(|h| (h.hour, h.sum())).collect::<Vec<_>>(), [(5, 8)]);

@@ -1,4 +1,5 @@
-//! Capacity needs of the next days, for analysts and machines, by the forecast.
+//! Capacity planning: derives the analyst time and compute needed in the coming days from a
+//! forecast.
 
 use super::Made;
 use crate::forecasts::short;
@@ -6,25 +7,23 @@ use forecast::needs::{self, Error, Need, needs};
 use std::fmt;
 use std::ops::Range;
 
-/// What one threat and one event cost.
+/// Unit costs of a finding and of an event.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Costs {
-    /// Minutes of an analyst per new threat.
+    /// Analyst minutes per new finding.
     pub minutes_per_threat: f64,
-    /// Microseconds of one core per event.
+    /// CPU time per event in microseconds.
     pub core_micros: f64,
-    /// The share of a core that may be busy.
+    /// Target utilization of a core, as a fraction.
     pub utilisation: f64,
-    /// How much faster than on average events arrive in the busiest second of an hour.
+    /// Ratio of the event rate in the busiest second of an hour to the hourly mean.
     pub peak_to_mean: f64,
 }
 
-/// A number with the upper bound of its interval.
+/// An expected value with the upper bound of its prediction interval.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Upto {
-    /// What is expected.
     pub mean: f64,
-    /// What to be prepared for.
     pub high: f64,
 }
 
@@ -37,29 +36,29 @@ impl fmt::Display for Upto {
     }
 }
 
-/// Smaller needs are told as smaller.
+/// Positive values below this threshold are displayed as "under" the threshold.
 const LEAST: f64 = 0.01;
 
-/// What a day needs.
+/// The capacity needed on one day.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Day {
-    /// Its number, from 1.
+    /// Day number, starting at 1.
     pub day: usize,
-    /// Minutes of analysts in all of it.
+    /// Total analyst minutes.
     pub analyst_minutes: Upto,
-    /// Cores that score in its busiest hour.
+    /// Cores needed for scoring in the busiest hour.
     pub scoring_cores: Upto,
-    /// Events that streams carry in its busiest second.
+    /// Stream throughput in the busiest second.
     pub events_per_sec: Upto,
 }
 
-/// The level of the interval whose upper bound is told.
+/// Level of the prediction interval whose upper bound is reported.
 const LEVEL: f64 = 0.8;
 
-/// The needs of each day of forecasts of events and of new threats.
+/// Returns the capacity needed on each day, given forecasts of events and of new findings.
 ///
 /// # Errors
-/// [`Error::Cost`].
+/// Returns [`Error::Cost`] if a cost is invalid.
 pub fn days(events: &Made, threats: &Made, costs: &Costs) -> Result<Vec<Day>, Error> {
     let each = needs::Costs {
         incidents_per_event: 1.0,
@@ -68,7 +67,7 @@ pub fn days(events: &Made, threats: &Made, costs: &Costs) -> Result<Vec<Day>, Er
         utilisation: costs.utilisation,
         peak_to_mean: costs.peak_to_mean,
     };
-    // Refuses costs that are none, those of threats too.
+    // This validates all costs, including the cost per finding.
     let load = needs(&events.forecast, &each)?;
     let day = events.series.grid().seasons().short.max(1);
     let steps = events.forecast.mean.len().min(threats.forecast.mean.len());
@@ -86,7 +85,7 @@ pub fn days(events: &Made, threats: &Made, costs: &Costs) -> Result<Vec<Day>, Er
     Ok((0..steps).step_by(day).map(of).collect())
 }
 
-/// Of the step that needs most.
+/// Returns the peak demand within `steps`.
 fn most(need: &Need, steps: Range<usize>) -> Upto {
     let band = need.bands.iter().find(|band| band.level == LEVEL).or(need.bands.first());
     let high = band.map_or(&need.mean, |band| &band.high);
@@ -134,11 +133,11 @@ mod tests {
         };
         near(days[0].analyst_minutes.mean, 480.0);
         near(days[1].analyst_minutes.mean, 240.0);
-        // 2,000 events a second of 100 µs each, with half of a core to be had.
+        // 2,000 events per second at 100 µs each, with 50% utilization.
         near(days[0].scoring_cores.mean, 0.4);
         near(days[0].events_per_sec.mean, 6_000.0);
         assert!(days[0].scoring_cores.high >= days[0].scoring_cores.mean);
-        // The second day ends before its busy hour is over only after hour 12.
+        // The horizon ends just before the second day's busy hour.
         near(days[1].scoring_cores.mean, 0.2);
     }
 }

@@ -7,10 +7,10 @@ use forecast::shift::Shift;
 use forecast::strength::{Strength, WEAK};
 use text::{number, time};
 
-/// Changes of level that are reported, the latest.
+/// Maximum number of level shifts to report. The most recent ones are shown.
 const SHIFTS: usize = 3;
 
-/// The notes of a forecast, each a sentence.
+/// Returns the notes on a forecast, as complete sentences.
 pub fn notes(made: &Made) -> Vec<String> {
     let mut notes = Vec::new();
     if made.forecast.weak {

@@ -1,6 +1,7 @@
-//! Tables of series: `series,[origin],t,value` with a header, columns in any order, rows in any
-//! order. Every row of one series and origin belongs to one window; what comes after its last row
-//! is forecast.
+//! Reader for time series tables with the columns `series,[origin],t,value`.
+//!
+//! A header is required; columns and rows may be in any order. All rows with the same series and
+//! origin form one window, and the forecast starts after the window's last row.
 
 use forecast::{Grid, Series, Treatment, series};
 use intake::table::{AHEAD, Table, line};
@@ -10,78 +11,76 @@ use std::collections::HashMap;
 use std::io::{BufRead, Read};
 use threat::Timestamp;
 
-/// Rows of a table, at most: with 24 bytes each they take 1.2 GB. A table with more is split by
-/// series, which are forecast one by one anyway.
+/// Maximum rows per table, which take 1.2 GB at 24 bytes each. A larger table can be split by
+/// series, since each series is forecast independently.
 pub const ROWS: usize = 50_000_000;
 
-/// Bytes of one row, at most: names and numbers are short; a file without line ends is no table.
+/// Maximum row size in bytes. Names and numbers are short, and a file without line breaks is not a
+/// table.
 pub const ROW_BYTES: usize = 64 << 10;
 
-/// Numbers from here on are dates in one piece or seconds since 1970: no series has so many steps.
+/// Numbers at or above this value are compact dates or Unix timestamps, because no series has that
+/// many steps.
 const DATES_FROM: f64 = 10_000_000.0;
 
-/// Why a table is none.
+/// An error reading a table.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// It cannot be read.
     #[error(transparent)]
     Io(#[from] std::io::Error),
-    /// There is no header with the columns that a table needs.
+    /// No header with the required columns was found.
     #[error("{0}; the header has to name series, t and value")]
     Header(intake::Error),
-    /// A line cannot be used.
+    /// A line is invalid.
     #[error("line {line}: {what}")]
     Line {
-        /// Counted from 1.
+        /// Line number, starting at 1.
         line: u64,
-        /// What is wrong with it.
         what: String,
     },
-    /// A window is no series.
+    /// The rows of a window do not form a valid series.
     #[error("series {name}{}: {what}", line.map(|l| format!(", line {l}")).unwrap_or_default())]
     Series {
-        /// Its name, with its origin.
+        /// The series name, including its origin.
         name: String,
-        /// The line, where it is one.
+        /// The line at fault, if the error concerns a single line.
         line: Option<u64>,
-        /// What is wrong with it.
         what: String,
     },
-    /// No rows.
+    /// The table has no data rows.
     #[error("there is no row below the header")]
     Empty,
 }
 
-/// How times are written in a table, and so in what is written of it.
+/// The time format of a table. Output uses the same format.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Times {
-    /// As numbers of steps.
+    /// Step numbers.
     Numbers,
-    /// As UTC times.
+    /// UTC timestamps.
     Utc,
 }
 
-/// One series as it was known at one origin.
+/// The history of one series as of one forecast origin.
 #[derive(Clone, Debug)]
 pub struct Window {
-    /// The name of its series.
+    /// The series name.
     pub series: String,
-    /// Its origin as it stands in the table; empty where there is no such column.
+    /// The origin as written in the table, or empty if there is no origin column.
     pub origin: String,
-    /// How its times are written.
     pub times: Times,
     rows: Vec<(Timestamp, f64)>,
     lines: Vec<u32>,
 }
 
 impl Window {
-    /// Of a series that came from no table.
+    /// Creates an empty window for a series that does not come from a table.
     pub const fn of(series: String) -> Self {
         let origin = String::new();
         Self { series, origin, times: Times::Utc, rows: Vec::new(), lines: Vec::new() }
     }
 
-    /// Its name and origin, for people.
+    /// Returns the series name and origin, for display.
     pub fn name(&self) -> String {
         match &*self.origin {
             "" => self.series.clone(),
@@ -89,10 +88,10 @@ impl Window {
         }
     }
 
-    /// The series of its rows.
+    /// Builds a series from the window's rows.
     ///
     /// # Errors
-    /// [`Error::Series`] names the line.
+    /// Returns [`Error::Series`], with the line at fault if there is one.
     pub fn series(
         &self,
         grid: Grid,
@@ -111,7 +110,7 @@ impl Window {
         })
     }
 
-    /// A time of its grid, as its table writes times.
+    /// Formats `time` in the table's time format.
     pub fn written(&self, grid: Grid, time: Timestamp) -> String {
         match self.times {
             Times::Numbers => grid.step_of(time).to_string(),
@@ -121,7 +120,7 @@ impl Window {
     }
 }
 
-/// Where the columns are.
+/// Column indices.
 struct Columns {
     series: usize,
     origin: Option<usize>,
@@ -139,10 +138,10 @@ impl Columns {
     }
 }
 
-/// Reads a table. `told` hears of the rows so far, now and then.
+/// Reads a table, periodically calling `on_progress` with the number of rows read.
 ///
 /// # Errors
-/// Any [`Error`] but [`Error::Series`].
+/// Returns any [`Error`] except [`Error::Series`].
 pub fn read(
     mut input: impl BufRead,
     grid: Grid,
@@ -187,7 +186,7 @@ pub fn read(
         let value = value.map_err(|e| wrong(format!("value: {e}")))?.unwrap_or(f64::NAN);
         let same = windows.get(last).is_some_and(|w| w.series == name && w.origin == origin);
         if !same {
-            // Most tables have one series after the other.
+            // Most tables are grouped by series, so this lookup is rare.
             last = *places.entry((name.to_owned(), origin.to_owned())).or_insert_with(|| {
                 let (series, origin) = (name.to_owned(), origin.to_owned());
                 windows.push(Window { series, origin, times, rows: Vec::new(), lines: Vec::new() });
@@ -205,7 +204,7 @@ pub fn read(
     if windows.is_empty() { Err(Error::Empty) } else { Ok(windows) }
 }
 
-/// A number of steps, or a time: with an offset, or in UTC.
+/// Parses a step number or a timestamp. A timestamp without an offset is in UTC.
 fn time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, Times), String> {
     if let Some(step) = table.number(text).ok().flatten().filter(|n| n.abs() < DATES_FROM) {
         return match step.fract() == 0.0 {
@@ -220,7 +219,7 @@ fn time(text: &str, table: &Table, grid: Grid) -> Result<(Timestamp, Times), Str
     Ok((time, Times::Utc))
 }
 
-/// A time such as 2026-03-01T14:00:00Z; UTC where it says no zone.
+/// Parses a timestamp such as `2026-03-01T14:00:00Z`. The time zone defaults to UTC.
 pub fn instant(text: &str) -> Option<Timestamp> {
     let utc = || {
         let local = text.parse::<civil::DateTime>().ok()?;

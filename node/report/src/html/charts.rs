@@ -1,4 +1,4 @@
-//! The charts that fill the page's width: threats over time, and how scores spread.
+//! Full-width charts: the timeline of flagged events and the score distributions.
 
 use crate::model::{Bucket, Histogram, RunReport, Scorer};
 use maud::{Markup, html};
@@ -6,18 +6,19 @@ use std::collections::BTreeMap;
 use text::{duration, number, severity_key, time};
 use threat::Severity;
 
-/// Bars of the timeline at most: thinner ones cannot be told apart. More buckets are merged.
+/// Maximum number of timeline bars; thinner bars would be indistinguishable. Buckets are merged to
+/// fit.
 const BARS: usize = 160;
 
-/// Frame of the timeline.
+/// Size of the timeline.
 const W: f64 = 1_080.0;
 const H: f64 = 190.0;
 
-/// Frame of one histogram.
+/// Size of one histogram.
 const HW: f64 = 330.0;
 const HH: f64 = 120.0;
 
-/// Neighbouring buckets merged until at most [`BARS`] are left.
+/// Merges adjacent buckets until at most [`MAX_BARS`] remain.
 fn merged(buckets: &[Bucket]) -> Vec<Bucket> {
     let per = buckets.len().div_ceil(BARS).max(1);
     buckets
@@ -101,11 +102,11 @@ fn timeline_svg(bars: &[Bucket], peak: u64, busiest: u64) -> Markup {
     }
 }
 
-/// One stacked bar; anything that is there at all is at least 2 units high.
+/// Renders one stacked bar. Every non-empty segment is at least 2 units high.
 fn bar(b: &Bucket, x: f64, step: f64, base: f64, peak: u64) -> Markup {
     let mut y = base;
     let gap = if step > 4.0 { 1.0 } else { 0.0 };
-    // A few buckets must not become slabs.
+    // Cap the width, so that a short timeline does not get oversized bars.
     let width = (step - gap).min(28.0);
     let x = x + (step - width) / 2.0;
     let parts: Vec<(Severity, f64, f64)> = b
@@ -152,7 +153,7 @@ pub(super) fn scores(r: &RunReport) -> Markup {
     }
 }
 
-/// Room that the labels of the threshold and of the axis' end need beside each other.
+/// Space needed to show the threshold label next to the label at the end of the axis.
 const LABEL: f64 = 64.0;
 
 fn histogram(h: &Histogram) -> Markup {
@@ -203,7 +204,8 @@ fn histogram(h: &Histogram) -> Markup {
                         (format!("{:.2}", h.threshold))
                     }
                 } @else {
-                    // At or over the end of the axis: one label there, or they would overlap.
+                    // The threshold is near or beyond the end of the axis, so two labels would
+                    // overlap.
                     text.tick.end x=(HW) y=(HH - 4.0) {
                         (format!("threshold {:.2}", h.threshold))
                     }

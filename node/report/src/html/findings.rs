@@ -1,4 +1,5 @@
-//! Findings with their reasons: the votes, what set the event apart, the record itself, versions.
+//! The findings section, with the evidence for each finding: detector votes, feature contributions,
+//! the raw record and model versions.
 
 use super::incidents::{anchor, badge, technique};
 use super::{COMPACT_FINDINGS, FULL_FINDINGS, plots, t};
@@ -12,13 +13,13 @@ use threat::{
     Ballot, Contribution, Example, RuleHit, Severity, Threat, ThreatId, Verdict, VerdictSource,
 };
 
-/// Characters of a raw record that are shown.
+/// Maximum characters shown of a raw record.
 const RAW_SHOWN: usize = 2_000;
 
-/// Contributions shown of one verdict; later ones hardly move a score.
+/// Maximum feature contributions shown per verdict. Later ones barely affect the score.
 const CONTRIBUTIONS_SHOWN: usize = 8;
 
-/// Indicators shown of a finding.
+/// Maximum indicators shown per finding.
 const INDICATORS_SHOWN: usize = 8;
 
 pub(super) fn section(r: &RunReport) -> Markup {
@@ -45,7 +46,7 @@ pub(super) fn section(r: &RunReport) -> Markup {
     }
 }
 
-/// The findings shown in full: the most severe of each leading incident, then by rank.
+/// Selects the findings to show in full: the most severe of each top incident, then others by rank.
 fn chosen(r: &RunReport, ranked: &[&Threat]) -> BTreeSet<ThreatId> {
     let mut full: BTreeSet<ThreatId> = BTreeSet::new();
     for incident in r.incidents.iter().take(FULL_FINDINGS / 2) {
@@ -163,7 +164,7 @@ fn example(r: &RunReport, e: &Example, n: usize, of: usize) -> Markup {
                 (t(&e.summary))
             }
             p.soft { (time(e.time)) " · " (e.class.name()) " · " (place) }
-            // The first example is shown in full; the others differ in their records.
+            // Only the first example is shown in full. The others show just their records.
             @if n == 0 {
                 (votes(r, e))
                 (rules(&e.verdict.rules))
@@ -182,7 +183,7 @@ fn example(r: &RunReport, e: &Example, n: usize, of: usize) -> Markup {
     }
 }
 
-/// Who made it a threat. With voters present a rule may still decide alone.
+/// Names the component that flagged the event. A rule can decide alone even when detectors voted.
 fn decided_by(verdict: &Verdict) -> &'static str {
     let votes = verdict.votes.iter();
     let threats = votes.filter(|v| matches!(v.ballot, Ballot::Voted { threat: true, .. })).count();

@@ -1,4 +1,4 @@
-//! Incident cards: who, what, since when, how much, and what to do next.
+//! Incident cards: attackers, targets, time range, volume and the recommended action.
 
 use super::t;
 use crate::model::{RunReport, RunState};
@@ -8,24 +8,24 @@ use std::collections::BTreeMap;
 use text::{duration, number, plural, severity_key, time};
 use threat::{Incident, Severity, Text, Threat, ThreatId};
 
-/// Actors, and targets, named on a card; the others are counted.
+/// Maximum attackers, and maximum targets, named on a card. The rest are counted.
 const NAMED: usize = 6;
 
-/// Links to findings on a card.
+/// Maximum links to findings on a card.
 const LINKS: usize = 3;
 
-/// A longer story is folded until somebody wants to read it.
+/// Timelines with more steps than this start collapsed.
 const STEPS_OPEN: usize = 12;
 
-/// Incidents that get a card, of about 3 kB; the others get one line each.
+/// Maximum number of incidents that get a card of about 3 kB. The rest get one line each.
 const CARDS: usize = 200;
 
-/// A severity as a word on its colour.
+/// Renders a severity as a colored badge.
 pub(super) fn badge(s: Severity) -> Markup {
     html! { span class=(format!("badge {}", severity_key(s))) { (s.name()) } }
 }
 
-/// A technique with a link for whoever follows it; the page itself asks for nothing.
+/// Renders a technique ID as a link to MITRE ATT&CK. The page itself makes no request.
 pub(super) fn technique(id: &str) -> Markup {
     let plain = id.len() <= 16 && id.chars().all(|c| c.is_ascii_alphanumeric() || c == '.');
     let path = id.replacen('.', "/", 1);
@@ -39,7 +39,7 @@ pub(super) fn technique(id: &str) -> Markup {
     }
 }
 
-/// The address of a finding on this page.
+/// Returns the fragment identifier of a finding on this page.
 pub(super) fn anchor(id: ThreatId) -> String {
     format!("f-{}", &id.to_string()[..12])
 }
@@ -78,7 +78,8 @@ fn nothing(r: &RunReport) -> &'static str {
     }
 }
 
-/// What the incident's threats were aimed at, most often first.
+/// Returns the incident's targets, most frequent first, and the number of sightings of targets that
+/// were not retained.
 fn targets(i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> (Vec<(Text, u64)>, u64) {
     let mut seen: BTreeMap<&Text, u64> = BTreeMap::new();
     let mut away = 0;
@@ -107,7 +108,7 @@ fn named(items: &[(Text, u64)], total: u64) -> Markup {
     }
 }
 
-/// What led to what, in the order of time.
+/// Renders the incident's steps in chronological order.
 fn steps(story: &[Step<'_>]) -> Markup {
     html! {
         @if !story.is_empty() {
@@ -169,7 +170,8 @@ fn card(r: &RunReport, i: &Incident, threats: &BTreeMap<ThreatId, &Threat>) -> M
                 @for id in &i.techniques { (technique(id)) " " }
                 @for f in ranked.iter().take(LINKS) {
                     a.finding-link href=(format!("#{}", anchor(f.id))) {
-                        // The time tells findings of the same kind and host apart: each is an hour.
+                        // A finding covers one hour, so the time distinguishes findings of the same
+                        // class and host.
                         (f.class.title()) " by " (t(&f.entity.to_string())) ", "
                         (time(f.first_seen))
                     }

@@ -1,17 +1,17 @@
-//! Small plots inside of tables: a share, a tail against its threshold, a value against its usual
-//! range. Each carries its meaning in words for whoever does not see it.
+//! Inline plots for table cells: a share, a tail score against its threshold, and a value against
+//! its baseline. The same information is available as text for screen readers.
 
 use maud::{Markup, html};
 use text::value;
 use threat::Contribution;
 
-/// Width of the small plots, in SVG units and pixels.
+/// Plot width, in SVG units and pixels.
 const WIDTH: f32 = 180.0;
 
-/// Kept free at both ends, so that a dot is not cut.
+/// Padding at both ends, so that a dot is not clipped.
 const MARGIN: f32 = 7.0;
 
-/// A bar of `part` (0 to 1) of the full width.
+/// Renders a bar that fills the fraction `part` (0 to 1) of the width.
 pub(super) fn share(part: f32) -> Markup {
     let w = (part.clamp(0.0, 1.0) * 72.0).max(1.0);
     html! {
@@ -22,7 +22,8 @@ pub(super) fn share(part: f32) -> Markup {
     }
 }
 
-/// A tail as a bar with the threshold as a tick; `top` is the greatest tail of the table.
+/// Renders a tail score as a bar with a tick at the threshold. `top` is the largest tail score in
+/// the table.
 pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, threat: bool) -> Markup {
     let x = |v: f32| (v / (top * 1.05).max(0.1)).clamp(0.0, 1.0) * WIDTH;
     let class = if threat { "fill hot" } else { "fill" };
@@ -38,12 +39,13 @@ pub(super) fn tail(tail: f32, threshold: Option<f32>, top: f32, threat: bool) ->
     }
 }
 
-/// The signed logarithm on which amounts are compared: bytes and seconds span many magnitudes.
+/// Returns the signed logarithm. Byte counts and durations span many orders of magnitude, so they
+/// are compared on this scale.
 fn signed_log(v: f32) -> f32 {
     v.signum() * v.abs().ln_1p()
 }
 
-/// The usual range in words.
+/// Describes the baseline range.
 pub(super) fn usual(c: &Contribution) -> String {
     match c.baseline {
         Some([low, mid, high]) => {
@@ -53,8 +55,9 @@ pub(super) fn usual(c: &Contribution) -> String {
     }
 }
 
-/// What was seen against what is usual: a band from the 5th to the 95th percentile, a tick at the
-/// median, a dot for the observed value, on a signed logarithm. Of a category, how often it stood.
+/// Plots an observed value against its baseline on a signed log scale: a band from the 5th to the
+/// 95th percentile, a tick at the median and a dot for the value. For a categorical feature, plots
+/// the frequency of the value.
 pub(super) fn baseline(c: &Contribution) -> Markup {
     match (c.value, c.baseline, c.frequency) {
         (Some(seen), Some(base), _) if seen.is_finite() && base.iter().all(|b| b.is_finite()) => {

@@ -1,4 +1,4 @@
-//! The tables: top entities, ground truth, sources, and how the run was made.
+//! The report's tables: top entities, ground truth, sources and run details.
 
 use super::{plots, t};
 use crate::accounts::{advice, factors};
@@ -8,13 +8,13 @@ use crate::words::{absence, drift, quality};
 use maud::{Markup, html};
 use text::{bytes, cut, duration, number, percent, plural, time, visible_record};
 
-/// Entities in the table: enough to see who leads.
+/// Maximum rows in the entity tables, enough to show the top offenders.
 const ENTITIES_SHOWN: usize = 15;
 
-/// Records set aside that are shown for a source without a format: one tells what it is.
+/// Quarantined records shown for a source in an unknown format. One is enough to identify the file.
 const NO_LOG_SHOWN: usize = 1;
 
-/// Records set aside that are shown for a source.
+/// Maximum quarantined records shown per source.
 const QUARANTINE_SHOWN: usize = 5;
 
 pub(super) fn entities(r: &RunReport) -> Markup {
@@ -42,7 +42,7 @@ pub(super) fn entities(r: &RunReport) -> Markup {
                         td { (plots::share(e.threats as f32 / most)) }
                         td.r { (percent(e.threats, e.events)) }
                         td.r {
-                            // Rules decide without a score.
+                            // Rule verdicts have no score.
                             @if e.max_score > 0.0 { (format!("{:.2}", e.max_score)) } @else { "–" }
                         }
                     } } }
@@ -52,7 +52,7 @@ pub(super) fn entities(r: &RunReport) -> Markup {
     }
 }
 
-/// Accounts at risk by their logons; nothing where there are none.
+/// Renders the accounts whose logons put them at risk, if any.
 pub(super) fn accounts(r: &RunReport) -> Markup {
     let shown = &r.accounts[..r.accounts.len().min(ENTITIES_SHOWN)];
     if shown.is_empty() {
@@ -83,7 +83,7 @@ pub(super) fn accounts(r: &RunReport) -> Markup {
     }
 }
 
-/// New devices with their most unusual events; nothing where there are none.
+/// Renders new devices with their most unusual events, if any.
 pub(super) fn new_devices(r: &RunReport) -> Markup {
     if r.new_devices.is_empty() {
         return html! {};
@@ -112,7 +112,7 @@ pub(super) fn new_devices(r: &RunReport) -> Markup {
     }
 }
 
-/// What exceptions hid; nothing where they hid nothing.
+/// Renders the verdicts suppressed by exceptions, if any.
 pub(super) fn hidden(r: &RunReport) -> Markup {
     if r.hidden.by.is_empty() {
         return html! {};
@@ -195,7 +195,7 @@ pub(super) fn sources(r: &RunReport) -> Markup {
     }
 }
 
-/// What the source delivers otherwise than at its beginning.
+/// Renders the changes in a source's data quality since its baseline period.
 fn changes(s: &SourceReport) -> Markup {
     html! {
         @if !s.quality.is_empty() {

@@ -1,4 +1,4 @@
-//! Incidents as text and as JSON: what happened, and what to do next.
+//! Renders incidents and their recommended actions as text and as JSON.
 
 use super::lines::Page;
 use super::{Style, at};
@@ -11,19 +11,19 @@ use text::{number, plural, span, visible};
 use threat::evidence::matched_rules;
 use threat::{Example, Incident, Severity};
 
-/// Findings of an incident that are named, to be explained or labelled.
+/// Maximum finding IDs listed per incident, for use with `explain` or `label`.
 const FINDINGS: usize = 5;
 
-/// Steps of a story that are told; the page has all.
+/// Maximum timeline steps shown. The HTML report has all of them.
 const STEPS: usize = 8;
 
-/// Characters of a step.
+/// Maximum characters of a step's summary.
 const STEP_CHARS: usize = 160;
 
-/// Incidents of a run that are shown in full.
+/// Maximum number of incidents shown in full.
 pub const INCIDENTS_SHOWN: usize = 20;
 
-/// Incidents after those that get one line each; the others are counted.
+/// Maximum number of further incidents that get one line each. The rest are counted.
 const INCIDENTS_LISTED: usize = 200;
 
 /// Shows the incidents of a run: the most severe in full, then one line each.
@@ -47,7 +47,7 @@ pub(super) fn show_run(page: &mut Page, report: &RunReport) {
     page.plain("--json and --report have the details of every incident");
 }
 
-/// Incidents alone, with a line end after each line.
+/// Renders incidents without their timelines, as newline-terminated lines.
 pub fn incidents(all: &[Incident], style: &Style) -> String {
     let mut page = Page::new(style);
     for (n, incident) in all.iter().enumerate() {
@@ -115,7 +115,7 @@ fn show_story(page: &mut Page, examples: &[&Example]) {
     }
 }
 
-/// An incident with its story, with a line end after each line.
+/// Renders an incident with its timeline, as newline-terminated lines.
 pub fn with_story(incident: &Incident, examples: &[Example], style: &Style) -> String {
     let mut page = Page::new(style);
     show_incident(&mut page, incident);
@@ -123,12 +123,12 @@ pub fn with_story(incident: &Incident, examples: &[Example], style: &Style) -> S
     page.finish()
 }
 
-/// An incident of a run for scripts, with its story.
+/// Returns an incident of a run as JSON, with its timeline.
 pub(super) fn told_json(report: &RunReport, incident: &Incident) -> Value {
     with_story_json(incident, examples(report, incident))
 }
 
-/// An incident for scripts, with its story and every rule that matched.
+/// Returns an incident as JSON, with its timeline and every rule that matched.
 pub fn with_story_json<'a>(
     incident: &Incident,
     examples: impl IntoIterator<Item = &'a Example>,
@@ -144,7 +144,7 @@ pub fn with_story_json<'a>(
     told
 }
 
-/// An incident for scripts.
+/// Returns an incident as JSON.
 pub fn incident_json(i: &Incident) -> Value {
     let actors = i.actors.iter().map(|(a, n)| json!({ "name": a, "count": n }));
     json!({

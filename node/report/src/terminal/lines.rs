@@ -1,15 +1,15 @@
-//! Lines of the summary: wrapping, columns and colour.
+//! Text layout for the summary: wrapping, columns and color.
 
 use super::Style;
 use threat::Severity;
 
-/// Columns before an incident's text: the longest severity name and two spaces.
+/// Indent of an incident's text: the longest severity name plus two spaces.
 const INDENT: usize = 15;
 
-/// Columns of a field's or note's name.
+/// Width of a field or note label.
 const NAME: usize = 6;
 
-/// Text that grows line by line.
+/// A buffer that builds the summary line by line.
 pub(super) struct Page {
     out: String,
     colour: bool,
@@ -31,7 +31,7 @@ impl Page {
         }
     }
 
-    /// `text` under an SGR code, when there is colour.
+    /// Wraps `text` in an SGR escape sequence if color is enabled.
     fn paint(&self, code: &str, text: &str) -> String {
         if self.colour && !code.is_empty() {
             format!("\x1b[{code}m{text}\x1b[0m")
@@ -40,7 +40,8 @@ impl Page {
         }
     }
 
-    /// A first column of `indent` columns, already padded and painted, then wrapped text.
+    /// Writes `first`, which is already styled and padded to `indent` columns, followed by the
+    /// wrapped `text`.
     fn put(&mut self, first: &str, indent: usize, text: &str, code: &str) {
         for (n, line) in wrap(text, self.width.saturating_sub(indent)).iter().enumerate() {
             if n == 0 {
@@ -62,7 +63,7 @@ impl Page {
         self.put("", 0, text, "2");
     }
 
-    /// An incident's first line.
+    /// Writes the first line of an incident.
     pub(super) fn severity(&mut self, s: Severity, title: &str) {
         let code = match s {
             Severity::Critical => "1;97;41",
@@ -77,21 +78,21 @@ impl Page {
         self.put(&first, INDENT, title, "1");
     }
 
-    /// A line of an incident.
+    /// Writes a labelled line of an incident.
     pub(super) fn field(&mut self, name: &str, text: &str) {
         let first = format!("{}{}", " ".repeat(INDENT), self.paint("2", &format!("{name:<NAME$}")));
         self.put(&first, INDENT + NAME, text, "");
     }
 
-    /// A line after the incidents.
+    /// Writes a labelled line in the section after the incidents.
     pub(super) fn note(&mut self, name: &str, text: &str) {
         let first = self.paint("2", &format!("{name:<w$}", w = NAME + 2));
         self.put(&first, NAME + 2, text, "");
     }
 }
 
-/// Words of `text` in lines of at most `width` characters; a longer word (a path, an id) stands
-/// alone and whole, so that it can be copied.
+/// Wraps `text` to lines of at most `width` characters. A longer word, such as a path or an ID,
+/// gets its own unbroken line so that it can be copied.
 pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
     let mut lines = vec![String::new()];
     let mut used = 0;

@@ -1,15 +1,15 @@
-//! A change in the data quality of a source, in a sentence.
+//! Describes changes in a source's data quality.
 
 use detection::quality::{Change, Note};
 use text::{duration, number, percent, time, visible};
 use threat::Timestamp;
 
-/// A share in per cent.
+/// Formats a fraction as a percentage.
 fn share(part: f64) -> String {
     percent((part * 1e6).round() as u64, 1_000_000)
 }
 
-/// A measured value, with at most four digits behind the point.
+/// Formats a measured value with at most four decimal places.
 fn amount(v: f64) -> String {
     match v.abs() {
         a if a >= 1e12 => format!("{v:.1e}"),
@@ -22,7 +22,7 @@ fn amount(v: f64) -> String {
     }
 }
 
-/// A number of things to two digits: it is an estimate.
+/// Formats an estimated count to two significant digits.
 fn about(n: u64) -> String {
     match n {
         0..100 => number(n),
@@ -33,7 +33,7 @@ fn about(n: u64) -> String {
     }
 }
 
-/// The sentence, without the name of the source.
+/// Describes a quality change in one sentence, without naming the source.
 pub fn quality(note: &Note) -> String {
     let class = note.class.map_or("", |c| c.name());
     let records = if class.is_empty() { "records".to_owned() } else { format!("{class} records") };
@@ -89,7 +89,7 @@ pub fn quality(note: &Note) -> String {
     }
 }
 
-/// Changes of event time and of whole records.
+/// Describes changes that affect event times or whole records.
 fn of_time(note: &Note, change: &Change, records: &str, when: &str) -> String {
     let now = percent(note.cases, note.looked_at);
     let kind = note.class.map_or("record".to_owned(), |c| format!("{} record", c.name()));
@@ -129,7 +129,7 @@ fn of_time(note: &Note, change: &Change, records: &str, when: &str) -> String {
     }
 }
 
-/// `since A`, or `from A to B` when it is over.
+/// Returns `since A`, or `from A to B` if the change has ended.
 fn stretch(since: Timestamp, last: Timestamp, until: Option<Timestamp>) -> String {
     match until {
         Some(_) => format!("from {} to {}", time(since), time(last)),

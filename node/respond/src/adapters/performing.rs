@@ -1,4 +1,4 @@
-//! Performs the requests of responses: runs programs, logs on to machines, asks servers.
+//! Executes response actions: local programs, SSH commands and HTTP requests.
 
 use crate::Outside;
 use cluster::BoxFuture;
@@ -20,23 +20,23 @@ use tokio::task::spawn_blocking;
 /// The time for one HTTP request to an actuator.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(20);
 
-/// Time for a program to end.
+/// The time a program has to exit.
 const PATIENCE: Duration = Duration::from_secs(60);
 
-/// Time for what it wrote to come, once it has.
+/// The time allowed for its output to arrive after it exits.
 const REST: Duration = Duration::from_secs(2);
 
-/// How often it is looked whether it has.
+/// The interval between checks for its exit.
 const LOOK_EVERY: Duration = Duration::from_millis(5);
 
-/// Bytes of an answer that are read: a table of some ten thousand blocked addresses.
+/// The largest output that is read: a table of tens of thousands of blocked addresses.
 const BYTES: u64 = 8 << 20;
 
-/// The machine of a node.
+/// Executes response actions on this node's host.
 pub struct Machine {
-    /// Where playbooks are kept.
+    /// Holds the playbooks.
     pub store: Arc<Store>,
-    /// The node's folder.
+    /// The node's data directory.
     pub data: PathBuf,
 }
 
@@ -65,7 +65,7 @@ impl Outside for Machine {
     }
 }
 
-/// Performs a request, and waits for what comes of it.
+/// Executes a request and waits for its result.
 pub fn perform(request: &Request) -> Reply {
     match request {
         Request::Program { argv, input, .. } => run(argv, input),
@@ -85,7 +85,7 @@ fn run(argv: &[String], input: &str) -> Reply {
         Err(error) => return Reply::Unsent(format!("{program}: {error}")),
     };
     let (input, mut stdin) = (input.to_owned(), child.stdin.take());
-    // It may write before it has read everything, so that each way has a thread.
+    // The program may write before it has read all input, so each pipe gets a thread.
     let writing = thread::spawn(move || {
         let _ended = stdin.as_mut().map(|stdin| stdin.write_all(input.as_bytes()));
     });
@@ -102,7 +102,7 @@ fn run(argv: &[String], input: &str) -> Reply {
         }
     };
     drop(writing);
-    // What it started in the background may keep the pipes open.
+    // Its background processes may keep the pipes open.
     let text = |all: mpsc::Receiver<String>| all.recv_timeout(REST).unwrap_or_default();
     match status.code() {
         Some(code) => Reply::Exit { code, output: text(output), errors: text(errors) },
@@ -121,7 +121,7 @@ fn read(from: Option<impl Read + Send + 'static>) -> mpsc::Receiver<String> {
 }
 
 fn ask(method: &str, url: &str, headers: &[(String, String)], body: &[u8]) -> Reply {
-    // Who writes playbooks may speak to this network, and never to who hands out credentials.
+    // Playbooks may reach the internal network, but never cloud metadata services.
     let allowed = Allowed { internal: true, plain: true };
     if let Err(reason) = allowed.check_url(url) {
         return Reply::Unsent(reason);
@@ -145,7 +145,7 @@ fn ask(method: &str, url: &str, headers: &[(String, String)], body: &[u8]) -> Re
     }
 }
 
-/// Whether there was never a connection over which it could have gone.
+/// Returns whether the request failed before a connection existed.
 fn was_not_sent(error: &ureq::Error) -> bool {
     match error {
         ureq::Error::HostNotFound | ureq::Error::ConnectionFailed | ureq::Error::BadUri(_) => true,
@@ -153,7 +153,7 @@ fn was_not_sent(error: &ureq::Error) -> bool {
             matches!(kind, ureq::Timeout::Resolve | ureq::Timeout::Connect)
         }
         ureq::Error::Io(error) => {
-            // The resolver refuses addresses in this way.
+            // The resolver reports a disallowed address as `Other`.
             matches!(error.kind(), ErrorKind::ConnectionRefused | ErrorKind::Other)
         }
         _ => false,

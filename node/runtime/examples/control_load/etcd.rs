@@ -1,6 +1,7 @@
-//! The same load for etcd: one put after the other over gRPC, which is an HTTP/2 request whose body
-//! is a length and a protobuf message (gRPC's `PROTOCOL-HTTP2.md`; the messages of etcd's
-//! `rpc.proto`, service `etcdserverpb.KV`).
+//! The same load against etcd: sequential puts over gRPC.
+//!
+//! A gRPC call is an HTTP/2 request whose body is a length-prefixed protobuf message. See gRPC's
+//! `PROTOCOL-HTTP2.md` and the `etcdserverpb.KV` service in etcd's `rpc.proto`.
 
 use super::{CLIENTS_PER_LINK, Done, PADDING};
 use h2::client::SendRequest;
@@ -11,7 +12,8 @@ use tokio::net::TcpStream;
 
 type Sender = SendRequest<Cursor<Vec<u8>>>;
 
-/// Puts from `clients` at a member's client address until the time is over, and reads back.
+/// Runs `clients` writers against a member's client address for `seconds`, then reads their keys
+/// back.
 pub async fn run(address: &str, clients: usize, seconds: u64) -> Vec<Done> {
     let until = Instant::now() + Duration::from_secs(seconds);
     let mut tasks = Vec::new();
@@ -65,7 +67,7 @@ async fn write(sender: Sender, address: String, client: usize, until: Instant) -
     done
 }
 
-/// A bytes field of a protobuf message.
+/// Appends a length-delimited protobuf field to `out`.
 fn field(out: &mut Vec<u8>, number: u8, bytes: &[u8]) {
     out.push(number << 3 | 2);
     let mut length = bytes.len();
@@ -77,14 +79,14 @@ fn field(out: &mut Vec<u8>, number: u8, bytes: &[u8]) {
     out.extend(bytes);
 }
 
-/// A number of a protobuf message, and what follows it.
+/// Decodes a protobuf varint and returns it with the remaining bytes.
 fn number(bytes: &[u8]) -> Option<(u64, &[u8])> {
     let end = bytes.iter().position(|b| b & 128 == 0)?;
     let value = bytes[..=end].iter().rev().fold(0, |n, b| n << 7 | u64::from(b & 127));
     Some((value, &bytes[end + 1..]))
 }
 
-/// A field of bytes in a protobuf message.
+/// Returns the length-delimited field with the given number from a protobuf message.
 fn text(mut bytes: &[u8], wanted: u64) -> Option<&[u8]> {
     let mut fields = BTreeMap::new();
     while !bytes.is_empty() {
@@ -107,7 +109,7 @@ async fn call(sender: &Sender, address: &str, method: &str, message: &[u8]) -> V
         .expect("a request");
     let mut sender = sender.clone().ready().await.expect("a connection");
     let (response, mut body) = sender.send_request(request, false).expect("a stream");
-    // Not compressed, and its length.
+    // The gRPC frame header: a zero compression flag, then the length.
     let mut framed = vec![0];
     framed.extend((message.len() as u32).to_be_bytes());
     framed.extend(message);

@@ -1,17 +1,17 @@
-//! Writes to the control log of a running cluster, from many clients over TCP, and checks that
-//! nothing that was acknowledged is lost.
+//! Load generator for the control log: writes to a running cluster from many TCP clients and checks
+//! that no acknowledged write is lost.
 //!
 //! `watchfire up &`, then `cargo run --release -p node --example control_load --
 //! watchfire-cluster/operator.toml CLIENTS SECONDS`
 //!
-//! Each client sets its own flag to one number after the other. It prints commands per second, the
-//! latency, and the longest time without an acknowledgement, then reads the flags of a majority:
-//! each must be the last number that was acknowledged, or the one that was under way.
+//! Each client sets its own flag to consecutive numbers. The program prints throughput, latency and
+//! the longest gap between acknowledgements. It then does a linearizable read of the flags: each
+//! must hold the last acknowledged number or the one that was in flight.
 //!
-//! Two more arguments: milliseconds between an answer and the next command (on average; drawn from
-//! none to twice that), and `other` to ask a node that does not lead, as from another region.
-//! `etcd=ADDRESS` in place of the file puts the same load on etcd, at the client address of its
-//! leader (without TLS).
+//! Two optional arguments follow: the mean think time in milliseconds (uniform between zero and
+//! twice that value), and `other` to send to a follower, as a client in another region would.
+//! Passing `etcd=ADDRESS` instead of the file puts the same load on etcd, at its leader's client
+//! address (without TLS).
 
 #![allow(clippy::expect_used, clippy::disallowed_methods, reason = "a program for measuring")]
 
@@ -26,10 +26,11 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// Requests of one connection that a node works on at a time: more clients take another.
+/// Stays within the number of requests that a node handles concurrently on one connection. Further
+/// clients open another connection.
 const CLIENTS_PER_LINK: usize = 48;
 
-/// As the size of a command that was measured elsewhere.
+/// Pads each value to match the command size used in other measurements.
 const PADDING: usize = 120;
 
 struct Done {
@@ -47,13 +48,13 @@ impl Done {
     }
 }
 
-/// How the clients ask.
+/// Load parameters shared by all clients.
 #[derive(Clone)]
 struct Load {
     nodes: Vec<String>,
     until: Instant,
     pause: Duration,
-    /// Asks a node that does not lead.
+    /// Send requests to a follower instead of the leader.
     other: bool,
 }
 
@@ -108,7 +109,7 @@ async fn write(fabric: Arc<Links>, load: Load, client: usize) -> Done {
                 Ok(ControlResponse::Reply(Reply::Refused(refusal))) => panic!("{refusal}"),
                 Ok(ControlResponse::Reply(_)) => break,
                 _ if Instant::now() > load.until + within => return done,
-                // Repeated with the same sequence, perhaps at another node.
+                // Retry with the same sequence number, possibly on another node.
                 _ => to = place(&fabric, &load).await.0,
             }
         }
@@ -121,7 +122,7 @@ async fn write(fabric: Arc<Links>, load: Load, client: usize) -> Done {
     done
 }
 
-/// Where to ask, and how far that node has applied.
+/// Returns the address of the node to send requests to, and its applied index.
 async fn place(fabric: &Links, load: &Load) -> (String, u64) {
     loop {
         for node in &load.nodes {

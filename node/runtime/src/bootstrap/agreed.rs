@@ -1,4 +1,4 @@
-//! What the cluster agreed not to report, for the detection of a node.
+//! Supplies a node's detection with the cluster's committed exceptions.
 
 use actors::detection::current::Current;
 use cluster::member::View;
@@ -6,14 +6,13 @@ use detection::exceptions::Exceptions;
 use std::sync::{Arc, Mutex};
 use threat::lock;
 
-/// Reads exceptions from the control log, and makes them ready once for each change.
+/// Reads exceptions from the control log and compiles them once per change.
 pub struct Agreed {
     view: View,
     held: Mutex<(u64, Arc<Exceptions>)>,
 }
 
 impl Agreed {
-    /// Those of the cluster that this view is of.
     pub fn new(view: View) -> Self {
         Self { view, held: Mutex::default() }
     }
@@ -27,7 +26,7 @@ impl Current<Exceptions> for Agreed {
             let is_new = agreed.changed() != held.0;
             is_new.then(|| (agreed.changed(), Exceptions::new(agreed.all().values().cloned())))
         });
-        // A node that ends has no log any more, and goes on with what it had.
+        // During shutdown the log is gone, so keep the cached value.
         if let Some(Some((at, exceptions))) = changed {
             *held = (at, Arc::new(exceptions));
         }

@@ -1,4 +1,4 @@
-//! The detection of a node of a cluster, from its configuration to a running data path.
+//! Wires up a cluster node's detection pipeline and services.
 
 use super::agreed::Agreed;
 use super::{Error, Running, services};
@@ -32,13 +32,13 @@ use std::sync::{Arc, Mutex};
 use store::Store;
 use threat::SourceNames;
 
-/// What [`events`] opens.
+/// The file name of the event store.
 const EVENTS: &str = "events.redb";
 
-/// A node's actors, which run until it has to end.
+/// The future that runs a node's actors until the node must exit.
 pub type Detecting = BoxFuture<'static, Result<(), datapath::Error>>;
 
-/// Opens the file of threats, examples, models and the ledger of verdicts.
+/// Opens the store of findings, examples, models and the verdict ledger.
 pub(super) fn events(config: &NodeConfig) -> Result<Arc<Store>, Error> {
     let path = config.data.join(EVENTS);
     let store = Store::open(&path).map_err(|error| match error {
@@ -48,11 +48,11 @@ pub(super) fn events(config: &NodeConfig) -> Result<Arc<Store>, Error> {
     Ok(Arc::new(store))
 }
 
-/// Makes a node's detection ready. What is given back takes part in the
-/// cluster and judges events for as long as it is polled; when it ends, the node has to.
+/// Prepares a node's actors. The returned future participates in the cluster and analyzes events
+/// while it is polled. The node must exit when it completes.
 ///
 /// # Errors
-/// [`Error::Store`], [`Error::Output`].
+/// Fails if the store or the findings output cannot be opened.
 pub fn detect<'a>(
     config: &'a NodeConfig,
     running: &'a Running,
@@ -92,13 +92,13 @@ pub fn detect<'a>(
             known: recorder::known_threats(&store, running.monitor.losses())?,
             closes: true,
             models,
-            // What labels teach is laid over what is learnt here, see `teaching`.
+            // The feedback service applies labels on top of these models.
             learns: Some(Learner { host, keeper, seed: settings.seed, labels: Arc::default() }),
             exceptions: Arc::new(Agreed::new(running.member.view())),
-            // The data path puts its own in its place.
+            // The data path substitutes its own recorder.
             recorder: Arc::new(recorder::Nowhere),
             watch: Arc::new([shadowing, retraining.clone()]),
-            // So is what it forecasts from.
+            // The data path also supplies the forecast data.
             forecasts: None,
             losses: running.monitor.losses().clone(),
             buggify: Arc::new(Off),
@@ -133,7 +133,7 @@ pub fn detect<'a>(
     })
 }
 
-/// What answers people and programs, tells them what is found, and takes what they send.
+/// Returns the services of the `edge` branch: API, notifications, listeners and responses.
 fn edge(
     config: &NodeConfig,
     running: &Running,
@@ -253,7 +253,7 @@ fn teaching(
     }
 }
 
-/// Findings go on where the store knows that they stood.
+/// Reopens the findings output at its committed length.
 fn output(config: &NodeConfig, store: &Store) -> Result<Option<Output>, Error> {
     let Some(path) = &config.detection.output else { return Ok(None) };
     let opened = Output::resume(path, store.view()?.checkpoint(&checkpoint_name(path))?);

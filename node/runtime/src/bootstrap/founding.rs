@@ -1,4 +1,4 @@
-//! The first start of a node: it founds a cluster, or gets an id from the one that is there.
+//! A node's first start: it bootstraps a cluster or obtains an ID from an existing one.
 
 use super::Error;
 use admin::config::NodeConfig;
@@ -9,29 +9,30 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::task::JoinSet;
 
-/// The id of the node that founds a cluster.
+/// The ID of the node that bootstraps a cluster.
 const FOUNDER: u64 = 1;
 
-/// How long a new node tries to get an id before it says why it has none.
+/// The duration of one attempt to obtain an ID. Each failure is logged.
 const TRY_TIME: Duration = Duration::from_secs(10);
 
-/// How often it tries before it ends, so that who started it learns of it.
+/// Attempts before the node exits, so that the failure is noticed.
 const TRIES: u32 = 6;
 
-/// How long another node may take to say whether it belongs to a cluster.
+/// The time a seed has to report whether it belongs to a cluster.
 const SEED_TIME: Duration = Duration::from_secs(3);
 
-/// The id of a node that has none yet.
+/// Returns the ID for a new node.
 ///
 /// # Errors
-/// [`Error::Alone`], [`Error::Founded`], [`Error::Member`] when no cluster takes it.
+/// Fails if there are no seeds, a cluster already exists when bootstrapping, or no cluster admits
+/// the node.
 pub(super) async fn first_id(
     config: &NodeConfig,
     address: &str,
     founds: bool,
     fabric: &Arc<Fabric>,
 ) -> Result<u64, Error> {
-    // All nodes may have the same list; this one does not answer yet.
+    // All nodes may share one seed list, and this node is not serving yet.
     let others: Vec<String> = config.seeds.iter().filter(|s| *s != address).cloned().collect();
     if founds {
         return match cluster_of(others, fabric).await {
@@ -61,7 +62,7 @@ pub(super) async fn first_id(
     }
 }
 
-/// One of these nodes that belongs to a cluster, and by what that is known.
+/// Returns a seed that belongs to a cluster, with a description of the evidence.
 async fn cluster_of(others: Vec<String>, fabric: &Arc<Fabric>) -> Option<(String, String)> {
     let mut asking = JoinSet::new();
     for address in others {

@@ -1,4 +1,4 @@
-//! What a node does with others, put into its tree of actors.
+//! Adapts a node's cluster services to its supervision tree.
 
 use actors::service::{Service, state};
 use admin::actor_admin::Steward;

@@ -1,5 +1,5 @@
-//! Inputs that are no logs, or logs that break off, among good ones: each is told once with its
-//! reason, and the rest goes on.
+//! Files that are not logs or are truncated are each reported once with the reason, and do not
+//! affect other inputs.
 
 use detect::Request;
 use detection::rules::RuleSet;
@@ -55,6 +55,6 @@ async fn what_is_no_log_or_breaks_off_is_told_once_and_the_rest_is_judged() {
 
     let told = text(&report, &Style { colour: false, width: 1_000 });
     assert_eq!(told.matches("LICENSE").count(), 1, "{told}");
-    // That they learn is told once, by the state.
+    // The learning phase is mentioned only once, on the state line.
     assert!(!(told.contains("State   learning") && told.contains("still learning")), "{told}");
 }

@@ -1,4 +1,4 @@
-//! Syslog over UDP, through the whole path: every datagram that was accepted has a verdict.
+//! Syslog over UDP through the whole pipeline: every accepted datagram gets a verdict.
 
 use detect::{Progress, Request, run};
 use detection::rules::RuleSet;
@@ -20,7 +20,7 @@ async fn judged(progress: &Progress, events: u64) {
     }
 }
 
-/// Files that are read once wait for their turn; those that are followed have no end.
+/// Files that are read once can queue for a slot, but followed files never finish.
 #[tokio::test(flavor = "multi_thread")]
 async fn any_number_of_files_is_followed_beside_a_socket() {
     const FILES: u64 = 70;
@@ -47,8 +47,8 @@ async fn any_number_of_files_is_followed_beside_a_socket() {
     let line = b"<38>1 2026-01-05T10:00:01Z web1 sshd 1 - - hello";
     UdpSocket::bind(LOOPBACK).unwrap().send_to(line, address).unwrap();
     judged(&progress, FILES + 1).await;
-    // Who writes a log that was just rotated has yet to hear of it. The socket is looked at every
-    // few milliseconds, and the log must not be taken for quiet as soon.
+    // The writer of a rotated log may keep appending to the old file. Polling the socket every few
+    // milliseconds must not make that file appear idle so soon.
     let (log, rotated) = (folder.path().join("0.log"), folder.path().join("0.log.1"));
     std::fs::rename(&log, &rotated).unwrap();
     std::fs::write(&log, "<38>1 2026-01-05T10:00:03Z web0 sshd 0 - - new\n").unwrap();

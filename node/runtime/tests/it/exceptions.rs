@@ -1,4 +1,4 @@
-//! What is known is hidden, counted, and not forgotten.
+//! Tests that exceptions suppress and count findings, and that indicator lists produce findings.
 
 use crate::conn::{Conn, SCAN_EVERY};
 use detect::{Request, run};
@@ -26,7 +26,7 @@ fn request(folder: &Path, log: &str, rules: RuleSet) -> Request {
     }
 }
 
-/// A run in a runtime of its own: with its end all actors have let go of the state.
+/// Runs detection in its own runtime, so that all actors have released the store on return.
 fn judged(request: Request) -> RunReport {
     let (_stop, stopped) = watch::channel(false);
     Runtime::new().unwrap().block_on(run(request, stopped, |_| {})).unwrap()
@@ -53,7 +53,7 @@ fn an_exception_hides_its_finding_counts_it_and_teaches_nothing() {
     assert!(hidden >= found.count, "{hidden} of {}", found.count);
     assert_eq!(after.verdicts.threats + after.hidden.verdicts, before.verdicts.threats);
     assert_eq!(after.verdicts.total, before.verdicts.total);
-    // The models are the same: what is hidden is not benign to them.
+    // The models are unchanged: suppressed events are not learned as benign.
     assert_eq!(after.bundle, before.bundle);
     let page = report::page(&after);
     assert!(page.contains("Hidden by exceptions") && page.contains("our scanner"));

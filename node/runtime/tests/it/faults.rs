@@ -1,5 +1,5 @@
-//! Detection under planted faults and kills, in process: no event without a verdict, missing voters
-//! named, rules in their place within the patience, and models back by themselves.
+//! In-process fault injection for detection. Every event must get a verdict, missing voters must be
+//! reported, rules must take over within the vote timeout, and models must recover automatically.
 
 mod fed;
 
@@ -24,22 +24,21 @@ use threat::verdict::Absence;
 use tokio::sync::{Semaphore, oneshot, watch};
 use tokio::task::JoinSet;
 
-/// From a fault to the verdicts that do without what is faulty.
+/// The target time from a fault to verdicts that bypass the faulty detector.
 const TAKEN_OVER_WITHIN: Duration = Duration::from_millis(100);
 
-/// The same on a machine that is busy with other things. Of the runs with one kind of fault the
-/// quickest has to do with the time above: what a machine adds now and then is not the node's,
-/// what it adds each time would be.
+/// The upper bound on a loaded machine. For each kind of fault, the fastest run must still meet the
+/// target above: occasional delay comes from the machine, consistent delay from the node.
 const TAKEN_OVER_AT_ALL: Duration = Duration::from_millis(500);
 
-/// Verdicts that may be on their way when counts are looked at: a shard's credits.
+/// The number of verdicts that can be in flight when counters are read: one shard's credits.
 const ON_THEIR_WAY: u64 = 9 * 256;
 
-/// Runs at a time: each measures time, and mostly waits for its next lines.
+/// Each run measures time and mostly waits for input, so only a few run concurrently.
 const AT_A_TIME: u32 = 3;
 static TURNS: Semaphore = Semaphore::const_new(AT_A_TIME as usize);
 
-/// Points that fire while they are in the set.
+/// Fault points, which fire for as long as they are in the set.
 #[derive(Default)]
 struct Planted(Mutex<BTreeSet<&'static str>>);
 
@@ -77,7 +76,7 @@ async fn bundle(fed: Fed) -> Arc<Bundle> {
     made
 }
 
-/// A run under way, fed until it is told to end.
+/// A run in progress, fed with events until it is stopped.
 struct Live {
     progress: Progress,
     planted: Arc<Planted>,
@@ -125,7 +124,7 @@ impl Live {
         }
     }
 
-    /// The longest time within `lasts` that verdicts were owed, and none came.
+    /// Returns the longest stall in verdicts during `window`, beyond the input's own pacing.
     async fn longest_wait(&self, lasts: Duration) -> Duration {
         let begun = Instant::now();
         let (mut events, mut since, mut longest) = (self.judged().0, begun, Duration::ZERO);
@@ -148,7 +147,7 @@ impl Live {
         self.planted.0.lock().unwrap().clear();
     }
 
-    /// Waits until the live tree is the declared one.
+    /// Waits until the live supervision tree matches the declared one.
     async fn whole(&self) {
         let begun = Instant::now();
         loop {
@@ -176,8 +175,8 @@ fn missing(report: &RunReport, detector: DetectorKind, reasons: &[Absence]) -> u
     of.filter(|m| m.detector == detector && reasons.contains(&m.reason)).map(|m| m.verdicts).sum()
 }
 
-/// Plants faults of one kind in some detectors for a while, and looks at all that must hold.
-/// Returns how long it took to do without them, or which sound voter was late.
+/// Injects one kind of fault into some detectors for a while and checks all invariants. Returns the
+/// failover time, or an error that names a healthy voter that was late.
 async fn faulty(
     fed: Fed,
     kind: usize,
@@ -192,13 +191,14 @@ async fn faulty(
     let (before, threats) = live.judged();
     live.plant(&points);
     let taken_over = live.longest_wait(Duration::from_millis(400)).await;
-    // Two scans begin in so many flows.
+    // Two scans start within this many flows.
     live.judge(2 * SCAN_EVERY).await;
     let during = live.judged();
     let found = during.1 - threats;
     assert!(fed.path != "conn" || found >= SCAN_FLOWS / 2, "{points:?}: rules found {during:?}");
     live.heal();
-    // The breaker probes after 1.2 s at most; the longest back-off of so many exits is as long.
+    // The circuit breaker probes after at most 1.2 s, and the restart backoff is no longer than
+    // that.
     tokio::time::sleep(Duration::from_secs(3)).await;
     live.whole().await;
     let healed = live.judged().0;
@@ -226,14 +226,15 @@ async fn each_and_all(kind: usize, reasons: &'static [Absence]) {
     let mut runs: Vec<(Fed, Vec<DetectorKind>)> =
         FLOWS.voters.iter().map(|&detector| (FLOWS, vec![detector])).collect();
     runs.push((FLOWS, FLOWS.voters.to_vec()));
-    // Neighbours vote on what the sequence has nothing to say on, profiles on what accounts do.
+    // The neighbours detector votes where the sequence model does not apply, and user profiles vote
+    // on account activity.
     runs.push((OTHERS, vec![DetectorKind::Neighbours]));
     runs.push((LOGINS, vec![DetectorKind::Users]));
     let runs = runs.into_iter().map(|(fed, detectors)| async move {
         match faulty(fed, kind, reasons, &detectors, 1).await {
             Ok(time) => time,
-            // The busy loops of the runs beside it can keep a sound voter from the processors for
-            // longer than the patience. Without them it has to be in time.
+            // Busy loops in concurrent runs can starve a healthy voter of CPU beyond the vote
+            // timeout. When run alone, it must be on time.
             Err(_) => faulty(fed, kind, reasons, &detectors, AT_A_TIME).await.unwrap(),
         }
     });
@@ -288,7 +289,7 @@ async fn killed_detectors_come_back() {
     }
 }
 
-/// Kills an actor whenever it is up.
+/// Kills an actor whenever it is up, for the given time.
 async fn storm(live: &Live, path: &str, lasts: Duration) {
     let begun = Instant::now();
     while !live.run.is_finished() && begun.elapsed() < lasts {
@@ -307,7 +308,8 @@ async fn a_detector_that_dies_at_once_is_slowed_down_and_costs_only_its_vote() {
     storm(&live, &forest, Duration::from_secs(4)).await;
     let list = live.progress.directory.list();
     let restarts = list.iter().find(|l| l.path == forest).unwrap().restarts;
-    // 20 ms, doubled each time, is 4 s after eight; without the pauses there would be hundreds.
+    // A backoff of 20 ms that doubles reaches 4 s after eight restarts. Without backoff there would
+    // be hundreds.
     assert!((3..=9).contains(&restarts), "{restarts} restarts");
     live.judge(1_000).await;
     live.whole().await;

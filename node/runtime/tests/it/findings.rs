@@ -1,4 +1,4 @@
-//! The OCSF form of a finding: its golden file, and the way back to what the voters saw.
+//! The OCSF form of a finding: its golden file, and the round trip back to the detectors' inputs.
 
 use crate::support;
 use pipeline::findings::{Activity, finding, line, parse_finding_id, stored_examples};
@@ -118,7 +118,7 @@ fn accounts_and_names_find_their_ocsf_places() {
     assert_eq!(f["resources"][1]["name"], "LabSZ");
 }
 
-/// `evidences[1].dst_endpoint.ip` as a JSON pointer.
+/// Converts a path such as `evidences[1].dst_endpoint.ip` to a JSON pointer.
 fn pointer(name: &str) -> String {
     format!("/{}", name.replace("].", "/").replace(['[', '.'], "/"))
 }

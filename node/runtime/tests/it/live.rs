@@ -1,5 +1,5 @@
-//! The actors of running nodes: the live tree is the declared one, whatever is killed, and any node
-//! tells of those of all.
+//! Tests on running nodes: the supervision tree recovers from any kill, and any node can list the
+//! actors of all nodes.
 
 mod nodes;
 
@@ -19,13 +19,13 @@ use store::Store;
 use text::time;
 use threat::{Classification, Timestamp};
 
-/// In which an actor that failed is back.
+/// The time within which a failed actor must be restarted.
 const BACK_WITHIN: Duration = Duration::from_secs(1);
 
-/// What the actors of nine nodes may take to be told.
+/// The time allowed for listing the actors of nine nodes.
 const TOLD_WITHIN: Duration = Duration::from_millis(100);
 
-/// Actors that hold events without a verdict, and supervisors of such: their end is the node's.
+/// Actors that hold unanalyzed events, and their supervisors. Killing one ends the node.
 const FRAGILE: [&str; 6] = [
     "node/dealer",
     "node/detection/threats",
@@ -35,7 +35,7 @@ const FRAGILE: [&str; 6] = [
     "node/cluster",
 ];
 
-/// Failed logons from many hosts.
+/// Generates failed logons from many hosts.
 fn log(events: usize) -> Vec<u8> {
     let mut text = String::new();
     for n in 0..events {
@@ -51,7 +51,7 @@ fn log(events: usize) -> Vec<u8> {
     text.into_bytes()
 }
 
-/// Events with a verdict on the disks of nodes that have ended, each counted once.
+/// Counts the events with a verdict on the disks of stopped nodes, without duplicates.
 fn judged(cluster: &Cluster, nodes: &[&str]) -> u64 {
     let mut entries = BTreeMap::new();
     for node in nodes {
@@ -84,7 +84,7 @@ async fn each_actor_that_is_killed_under_load_comes_back_and_nothing_acknowledge
             }
         }
     };
-    // Until two more logs are, of which one began after this.
+    // Waits until two more logs are acknowledged, so that at least one was sent after this call.
     let flows = async || {
         let (before, begun) = (acknowledged.load(SeqCst), Instant::now());
         while acknowledged.load(SeqCst) < before + 2_000 {
@@ -138,7 +138,7 @@ async fn each_actor_that_is_killed_under_load_comes_back_and_nothing_acknowledge
     println!("{acknowledged:?} events were acknowledged");
 }
 
-/// Each path, and those that are not up.
+/// Returns all actor paths, and the paths of the actors that are not up.
 fn tree(node: &NodeActors) -> (Vec<&str>, Vec<&str>) {
     let actors = node.actors.as_ref().unwrap();
     let down = actors.iter().filter(|a| a.status != flow::tree::Status::Up);
@@ -173,7 +173,7 @@ async fn any_node_tells_of_the_actors_of_all_nine_in_time() {
     for node in &told {
         assert_eq!(tree(node), (own.clone(), vec![]), "{}", node.node);
     }
-    // One that is gone is named with the reason; of another the states are told.
+    // A stopped node is listed with an error. Querying one node by name returns its states.
     nodes.pop().unwrap().end().await;
     let told = ask(&operator, &nodes[3].address, &all, LONG).await.unwrap();
     let gone: Vec<&str> = told.iter().filter(|n| n.actors.is_err()).map(|n| &*n.node).collect();
@@ -198,7 +198,7 @@ async fn a_threat_that_goes_on_after_it_was_closed_is_open_again() {
     let node = cluster.start("eu-1", &[]).await;
     let (operator, to) = (cluster.operator(), [node.address.clone()]);
     let threats = Arc::clone(node.running.member.replication());
-    // Both events are of one hour, the second some minutes after the threat was closed.
+    // Both events fall in the same hour, the second a few minutes after the finding is closed.
     let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap().as_secs();
     let hour = (now + 200) / 3_600 * 3_600;
     let cleared = |host: &str, at: u64| {

@@ -1,4 +1,4 @@
-//! The whole path within one process, and what it tells.
+//! In-process integration tests of the whole pipeline and its output.
 
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 

@@ -1,5 +1,5 @@
-//! Logs of one network are read in the order of their events, not of their files, and give the same
-//! whatever the number of shards.
+//! Logs of one network are merged by event time rather than file order, and results do not depend
+//! on the number of shards.
 
 use crate::conn::Conn;
 use detect::{Request, run};
@@ -15,7 +15,7 @@ fn request(places: Vec<(Place, Option<u64>)>) -> Request {
     Request::new(places, Arc::new(RuleSet::load(true, &[]).0), "10/million".parse().unwrap())
 }
 
-/// One failure every twenty minutes, by a person who mistypes, as syslog.
+/// Returns a syslog file with one mistyped password every twenty minutes.
 fn failures() -> String {
     (0..30).fold(String::new(), |mut log, i| {
         let (hour, minute) = (8 + i / 3, i % 3 * 20);
@@ -29,7 +29,8 @@ fn failures() -> String {
     })
 }
 
-/// Successes of the same machine, seen by another sensor: few enough for one batch, over a day.
+/// Returns the same machine's successful logins as seen by another sensor. They span hours but fit
+/// in one batch.
 fn successes() -> String {
     (0..200).fold(String::new(), |mut log, i| {
         let _ = writeln!(
@@ -37,7 +38,7 @@ fn successes() -> String {
             "{{\"_path\":\"ssh\",\"ts\":{}.1,\"uid\":\"C{i}\",\"id.orig_h\":\"10.0.0.9\",\
              \"id.orig_p\":{},\"id.resp_h\":\"10.0.0.2\",\"id.resp_p\":22,\
              \"auth_success\":true,\"auth_attempts\":1}}",
-            // 2026-01-05T08:00:00Z and every three minutes on.
+            // Every three minutes from 2026-01-05T08:00:00Z.
             1_767_600_000 + i * 180,
             40_000 + i,
         );
@@ -93,7 +94,7 @@ async fn the_same_file_gives_the_same_threats_whatever_the_shards() {
     }
 }
 
-/// Batches of a stream go to the shards one by one, those of a file joined.
+/// A stream's batches reach the shards one by one, whereas a file's batches are joined.
 #[tokio::test(flavor = "multi_thread")]
 async fn joining_batches_changes_no_finding_and_no_bundle() {
     let folder = tempfile::tempdir().unwrap();

@@ -1,4 +1,4 @@
-//! What logs say is judged the same whatever the order of their records, and of their files.
+//! Results do not depend on the order of records within a log, or on the order of files.
 
 use crate::conn::HEADER;
 use detect::{Request, run};
@@ -12,7 +12,7 @@ use threat::entropy::Rng;
 use threat::{Severity, ThreatClass};
 use tokio::sync::watch;
 
-/// What the rules tell of all logs in a folder.
+/// Runs only the rules over all logs in `dir`.
 async fn judged(folder: &Path) -> RunReport {
     let places = walk(&[folder.to_owned()]).inputs;
     let places = places.into_iter().map(|i| (i.place, i.size)).collect();
@@ -23,8 +23,8 @@ async fn judged(folder: &Path) -> RunReport {
     run(request, stopped, |_| {}).await.unwrap()
 }
 
-/// Connections with their start, their end and their line: browsing, and beside it a host that
-/// calls its controller every four minutes and stays connected for longer than that.
+/// Returns connections as (start, end, line): browsing traffic, plus a host that beacons every four
+/// minutes and stays connected for longer than that.
 fn connections(rng: &mut Rng) -> Vec<(f64, f64, String)> {
     let mut all = Vec::new();
     let mut add = |start: f64, seconds: f64, from: &str, to: &str, sent: usize| {
@@ -76,7 +76,7 @@ async fn long_connections_are_judged_the_same_whatever_the_order_of_a_log() {
 #[tokio::test(flavor = "multi_thread")]
 async fn more_files_than_are_open_at_once_are_judged_in_the_order_of_their_time() {
     let folder = tempfile::tempdir().unwrap();
-    // As rotation names them: the higher the number, the older.
+    // Rotated names: the higher the number, the older the file.
     for file in 0..96 {
         let hour = 95 - file;
         let log = (0..6).fold(String::new(), |mut log, i| {

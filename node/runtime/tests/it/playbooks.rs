@@ -1,4 +1,4 @@
-//! Which documents can be published as CACAO 2.0 playbooks, and what is said of the others.
+//! Validation of CACAO 2.0 playbooks before publishing, and the errors for invalid documents.
 
 use models::rollout::limits::PLAYBOOK_BYTES;
 use models::rollout::playbook_name;
@@ -53,7 +53,7 @@ fn what_is_no_document_is_told() {
     }
     let large = vec![b' '; PLAYBOOK_BYTES + 1];
     assert!(playbook_name(&large).unwrap_err().contains("at most"));
-    // However deep it is.
+    // Deep nesting must produce an error too.
     let deep = "[".repeat(PLAYBOOK_BYTES);
     assert!(playbook_name(deep.as_bytes()).is_err());
 }

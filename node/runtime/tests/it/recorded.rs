@@ -1,4 +1,4 @@
-//! Attacks on hosts that other people recorded: what the shipped rules say of them. Skipped where
+//! Runs the built-in rules against public recordings of attacks on hosts. The tests are skipped if
 //! the recordings are absent.
 
 use detection::rules::{Correlator, EventView, RuleSet, WindowValues};
@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use threat::{RuleHit, Severity, SourceId};
 
-/// The recordings of a folder that end so, by the folder that they are in.
+/// Returns the files of data set `name` that have the given suffix, grouped by parent directory.
 fn recordings(name: &str, ending: &str) -> Option<BTreeMap<PathBuf, Vec<Place>>> {
     let root = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data");
     let root = PathBuf::from(root).join(name);
@@ -26,7 +26,7 @@ fn recordings(name: &str, ending: &str) -> Option<BTreeMap<PathBuf, Vec<Place>>>
     Some(found)
 }
 
-/// What is told of a recording: hits that make a finding.
+/// Returns the rule hits in a recording that are severe enough to create a finding.
 fn told(rules: &RuleSet, place: &Place) -> Vec<RuleHit> {
     let mut decoder = Decoder::new(SourceId(0), Options::default());
     let mut source = ByteSource::open(place).unwrap();

@@ -1,5 +1,5 @@
-//! The page: hostile text stays text, sizes stay bounded, everything that was found is on it. And
-//! the terminal summary against its golden files.
+//! Tests of the HTML report (escaping, size bounds and completeness) and golden tests of the
+//! terminal summary.
 
 use crate::support;
 use report::model::RunReport;
@@ -17,7 +17,7 @@ fn golden(name: &str, got: &str) {
     assert_eq!(got, want, "{name} differs; look at it, then UPDATE_GOLDEN=1");
 }
 
-/// A report in which every text from outside tries to run.
+/// Returns a report with an injection payload in every externally controlled string.
 fn hostile() -> RunReport {
     const EVIL: &str =
         "</script><script>alert(1)</script><img src=x onerror=alert(2)>\"'\0\x1b[31m\u{202e}&amp;";
@@ -93,7 +93,7 @@ fn the_page_asks_for_nothing() {
         assert!(!html.contains(part), "{part}");
     }
     assert!(html.contains("default-src 'none'"));
-    // Links to ATT&CK are for a person to follow.
+    // ATT&CK URLs are plain links, which the page does not load.
     let out = html.matches("http").count();
     assert_eq!(
         out,
@@ -136,7 +136,7 @@ fn tags_are_closed_in_order() {
     }
 }
 
-/// Every start tag has its end tag, nested; void elements aside.
+/// Asserts that all tags are closed and properly nested, except void elements.
 fn balanced(html: &str) {
     const VOID: [&str; 4] = ["meta", "input", "br", "!DOCTYPE"];
     let mut open: Vec<&str> = Vec::new();
@@ -162,7 +162,7 @@ fn balanced(html: &str) {
     assert!(open.is_empty(), "{open:?}");
 }
 
-/// The text between `<` and `>` of the tag that `text` begins with.
+/// Returns the text between `<` and `>` of the tag at the start of `text`.
 fn continue_tag(text: &str) -> &str {
     &text[1..text.find('>').expect("a tag ends")]
 }

@@ -1,5 +1,5 @@
-//! What a sender remembers: how far each log was acknowledged, by which cluster, and by which bytes
-//! it is known again. Only a log with the same bytes goes on where it was.
+//! The log shipper's saved positions: how far each cluster has acknowledged each log, with
+//! fingerprints that identify the log. Only a log with the same content resumes at its position.
 
 use admin::adapters::cluster_files::{self, operator_config};
 use host::files::{self, read, write};
@@ -18,13 +18,13 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use threat::SourceId;
 
-/// Notes that are read: of as many logs is known how far they were acknowledged.
+/// The number of saved positions that are loaded.
 const NOTES: usize = 20_000;
 
-/// Why it is not known how far a log was acknowledged.
+/// A failure to determine a log's position.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// A note, or a file.
+    /// A position file or log file cannot be accessed.
     #[error(transparent)]
     Files(#[from] files::Error),
     /// The configuration of the operator.
@@ -35,40 +35,40 @@ pub enum Error {
     Log(#[from] reading::Error),
 }
 
-/// How far a log was acknowledged.
+/// The acknowledged position of a log.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Standing {
-    /// Its name as a source of the cluster.
+    /// The source name in the cluster.
     pub source: String,
     /// Everything before this is acknowledged.
     pub at: Checkpoint,
-    /// By what it is known again.
+    /// Identifies the log's content.
     #[serde(default)]
     file: Option<Known>,
-    /// Where it was followed to, if it was.
+    /// The follower's checkpoint, if the log was followed.
     #[serde(default)]
     pub followed: Option<FollowCheckpoint>,
 }
 
-/// What a log was up to where it was acknowledged.
+/// The fingerprints of a log's acknowledged content.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Known {
     path: PathBuf,
     head: Mark,
-    /// The bytes before the position. Older versions have none of packed files.
+    /// The bytes before the position. Earlier releases saved none for compressed files.
     tail: Mark,
 }
 
 impl Standing {
-    /// Of a log of which nothing is acknowledged.
+    /// Creates the position at the start of a log.
     fn new(source: String, file: Known) -> Self {
         Self { source, at: nothing(), file: Some(file), followed: None }
     }
 
-    /// Passes over what was acknowledged. False when that were other bytes, or more.
+    /// Skips the acknowledged bytes. Returns `false` if the input is shorter or differs.
     ///
     /// # Errors
-    /// When the input cannot be read.
+    /// Fails if the input cannot be read.
     pub fn pass(&mut self, input: &mut ByteSource) -> Result<bool, reading::Error> {
         let noted = self.file.as_ref().map(|known| known.tail).unwrap_or_default();
         let tail = input.pass(self.at.offset, noted)?;
@@ -78,24 +78,24 @@ impl Standing {
         Ok(tail.is_some())
     }
 
-    /// Whether a log of which nothing is noted may be another than the one of this name, of which
-    /// events up to `end` are known: it has said too little to be told from others.
+    /// Returns whether a log without a saved position is too short to be distinguished from another
+    /// of the same name, which the cluster has analyzed up to `end`.
     pub fn may_be_another(&self, end: u64) -> bool {
         let told = self.file.as_ref().map_or(0, |known| known.head.len);
         told < HEAD_BYTES as u32 && end > u64::from(told)
     }
 
-    /// Gives it another name.
+    /// Switches to the next numbered source name.
     pub fn rename(&mut self) {
         self.source = next(&self.source);
     }
 
-    /// Goes back to the log's beginning.
+    /// Resets the position to the start of the log.
     pub fn rewind(&mut self) {
         self.moved(&nothing(), Mark::default());
     }
 
-    /// It is acknowledged up to here; `tail` marks the bytes before.
+    /// Moves the position to `at`. `tail` is the fingerprint of the preceding bytes.
     pub fn moved(&mut self, at: &Checkpoint, tail: Mark) {
         if let Some(known) = &mut self.file
             && at.offset != self.at.offset
@@ -106,50 +106,52 @@ impl Standing {
     }
 }
 
-/// How far the cluster of an operator's configuration acknowledged logs.
+/// The saved positions for one cluster.
 pub struct Notes {
     folder: PathBuf,
     all: BTreeMap<String, Standing>,
 }
 
 impl Notes {
-    /// Reads what is noted of a cluster in a folder for state. A cluster's authorities tell it from
-    /// another of the same name and place that was there before: that one's word is nothing to it.
+    /// Loads the positions for an operator's cluster from a state directory. They are keyed by the
+    /// cluster's CA certificates, so a recreated cluster with the same name and address starts
+    /// afresh.
     ///
     /// # Errors
-    /// [`Error`] when the configuration or the authorities cannot be read.
+    /// Fails if the configuration or the CA certificates cannot be read.
     pub fn open(state: &Path, operator: &Path) -> Result<Self, Error> {
         let authorities = read(&operator_config(operator)?.tls.authorities)?;
         let mark = blake3::hash(authorities.as_bytes()).to_hex();
         Ok(Self::of(state.join("sent").join(&mark[..16])))
     }
 
-    /// Reads what is noted in a folder.
+    /// Loads the positions in `dir`.
     pub fn of(folder: PathBuf) -> Self {
-        // There are none yet, or one is being written.
+        // The directory may not exist yet, and a file may be half written.
         let notes = std::fs::read_dir(&folder).into_iter().flatten().take(NOTES).flatten();
         let notes = notes.filter_map(|note| serde_json::from_str(&read(&note.path()).ok()?).ok());
         let all = notes.map(|standing: Standing| (standing.source.clone(), standing)).collect();
         Self { folder, all }
     }
 
-    /// Whether anything was noted of this source.
+    /// Returns whether `source` has a saved position.
     pub fn has(&self, source: &str) -> bool {
         self.all.contains_key(source)
     }
 
-    /// Where a log was followed to.
+    /// Returns the latest follower checkpoint of `path`.
     pub fn followed(&self, path: &Path) -> Option<FollowCheckpoint> {
         let name = path.display().to_string();
         let all = self.all.values().filter_map(|standing| standing.followed.as_ref());
         all.filter(|at| at.path == name).max_by_key(|at| at.segment).cloned()
     }
 
-    /// How far a file of the log at `place` was acknowledged, also if it was rotated or packed
-    /// since. It is known by its bytes: another one gets another name, whatever lay in its place.
+    /// Returns the position of a file that belongs to the log at `log_path`, even after rotation or
+    /// compression. Files are identified by content, so a different file at the same path gets a
+    /// new source name.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Fails if the file cannot be read.
     pub fn of_file(
         &self,
         path: &Path,
@@ -161,7 +163,7 @@ impl Notes {
         let mut begins = Vec::new();
         let file = File::open(path).map_err(failed)?;
         file.take(BEGINNING_BYTES as u64).read_to_end(&mut begins).map_err(failed)?;
-        // A packed file begins otherwise than its text does.
+        // Fingerprint the decompressed content, which compression does not change.
         let mut text = ByteSource::open(&Place::File(path.to_owned()))?;
         let text = text.peek(BEGINNING_BYTES)?;
         let head = Mark::of(beginning(text));
@@ -174,7 +176,7 @@ impl Notes {
         };
         let is_it = |standing: &&Standing| {
             let Some(known) = &standing.file else {
-                // An older version noted nothing else than the name.
+                // Earlier releases saved only the name.
                 let same = standing.source == name.unwrap_or(&older);
                 return same && holds(Mark::default(), Mark::default(), &standing.at);
             };
@@ -202,7 +204,7 @@ impl Notes {
         })
     }
 
-    /// So many first bytes tell which log of a name comes through a pipe.
+    /// Returns the number of leading bytes needed to identify a piped log named `name`.
     pub fn head_bytes(&self, name: &str) -> usize {
         let most = self.heads(name).map(|(_, head)| head.len as usize).max();
         most.unwrap_or_default().max(HEAD_BYTES)
@@ -213,8 +215,8 @@ impl Notes {
         of_name.filter_map(|standing| Some((standing, standing.file.as_ref()?.head)))
     }
 
-    /// How far what comes through a pipe under a name was acknowledged, by its first bytes: whoever
-    /// passes over the others sees whether it is the same.
+    /// Returns the position of a piped log, identified by its first bytes. Skipping to the position
+    /// verifies the match.
     pub fn of_pipe(&self, begins: &[u8], name: &str) -> Standing {
         let known = self.heads(name).filter(|(_, head)| head.len > 0 && head.begins(begins));
         if let Some((standing, _)) = known.max_by_key(|(standing, _)| standing.at.offset) {
@@ -225,7 +227,7 @@ impl Notes {
         Standing::new(self.free(name.to_owned(), &short(begins)), known)
     }
 
-    /// A name under which nothing was sent: this one, or with the mark of a log behind it.
+    /// Returns an unused source name: `name`, or `name` with a suffix.
     fn free(&self, name: String, mark: &str) -> String {
         let mut free = name;
         if self.has(&free) && !free.ends_with(mark) {
@@ -237,10 +239,10 @@ impl Notes {
         free
     }
 
-    /// Notes how far a log was acknowledged.
+    /// Saves a log's position.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Fails if the file cannot be written.
     pub fn keep(&mut self, standing: &Standing) -> Result<(), Error> {
         let hash = blake3::hash(standing.source.as_bytes()).to_hex();
         let path = self.folder.join(format!("{}.json", &hash[..16]));
@@ -252,53 +254,53 @@ impl Notes {
 }
 
 impl Known {
-    /// Whether a file may be this one, by its name.
+    /// Returns whether `path` is named like a file of this log.
     fn may_be(&self, path: &Path) -> bool {
         let name = |path: &Path| path.file_name().and_then(OsStr::to_str).map(ToOwned::to_owned);
         name(&self.path).zip(name(path)).is_some_and(|(one, other)| same_log(&one, &other))
     }
 
-    /// Whether it still lies where it did: then what has the same bytes in another folder is
-    /// another log. Rotation may have moved it there.
+    /// Returns whether the file is still at its path. If so, identical content in another directory
+    /// is a different log; if not, rotation may have moved it there.
     fn is_there(&self, offset: u64) -> bool {
         let file = Sibling::at(&self.path).ok().flatten();
         file.is_some_and(|file| file.holds(self.head, self.tail, offset))
     }
 }
 
-/// Where a log begins.
+/// Returns the checkpoint at the start of a log.
 fn nothing() -> Checkpoint {
     Decoder::new(SourceId::default(), Options::default()).checkpoint().clone()
 }
 
-/// The name after this one, of those that are numbered.
+/// Increments the numeric suffix of `name`.
 fn next(name: &str) -> String {
     let numbered = name.rsplit_once('-').and_then(|(name, n)| Some((name, n.parse::<u64>().ok()?)));
     let (name, number) = numbered.unwrap_or((name, 1));
     format!("{name}-{}", number + 1)
 }
 
-/// What names show of a log's first bytes.
+/// Returns the short content hash used in source names.
 fn short(begins: &[u8]) -> String {
     blake3::hash(begins).to_hex()[..8].to_owned()
 }
 
-/// Whether a source has this name, or the name of another log that was sent under it.
+/// Returns whether `source` is `name`, with or without a content suffix.
 fn is_of(source: &str, name: &str) -> bool {
     source.strip_prefix(name).is_some_and(|rest| rest.is_empty() || rest.starts_with('#'))
 }
 
-/// A file that changed so recently may end in the middle of a line.
+/// A file modified this recently may end in a partial line.
 const GROWING: Duration = Duration::from_secs(60);
 
-/// Whether somebody may be about to write on in a file.
+/// Returns whether a file may still be being written.
 pub fn is_growing(place: &Place) -> bool {
     let Place::File(path) = place else { return false };
     let modified = std::fs::metadata(path).and_then(|meta| meta.modified());
     modified.is_ok_and(|at| at.elapsed().is_ok_and(|since| since < GROWING))
 }
 
-/// This host's name.
+/// Returns the host name.
 pub fn host() -> String {
     let name = read(Path::new("/proc/sys/kernel/hostname")).unwrap_or_default();
     let name = name.trim();

@@ -1,7 +1,7 @@
-//! A file whose records run backwards, as consoles export them, read from its end.
+//! Reads a file whose records are newest first, as consoles export them, from its end.
 //!
-//! It is decoded twice: once to find where its parts begin, since a decoder can go on at the end of
-//! a batch alone, and then part by part. So no more than one of them is held, however long it is.
+//! The file is decoded twice: once to find part boundaries, since a decoder can only resume at the
+//! end of a batch, and then part by part. Only one part is in memory, whatever the file's size.
 
 use crate::inputs::Error;
 use flow::order::Order;
@@ -12,17 +12,17 @@ use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
 use threat::{SourceId, Timestamp};
 
-/// Bytes of a part: decoded they take a few times as much, for each file that is open.
+/// The size of a part. Decoded, it takes a few times as much memory per open file.
 const PART_BYTES: u64 = 256 << 10;
 
 struct Part {
-    /// The earliest time in it.
+    /// The earliest event time in the part.
     begins: Option<Timestamp>,
     start: Checkpoint,
     end: u64,
 }
 
-/// The parts of a file that are still to be read, the earliest last.
+/// The unread parts of a file, earliest last.
 pub struct Backwards {
     path: PathBuf,
     options: Options,
@@ -30,11 +30,12 @@ pub struct Backwards {
 }
 
 impl Backwards {
-    /// Reads a file to its end, once. The decoder has counted all of it. `None` when it is packed,
-    /// or its bytes are not those that were decoded: then it cannot be read from anywhere else.
+    /// Scans a file for its parts, and also returns the decoder that counted all records. Returns
+    /// `None` if the file is not seekable: it is compressed, or its offsets differ from the decoded
+    /// ones.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Fails if the file cannot be read.
     pub fn find(
         path: &Path,
         id: SourceId,
@@ -67,22 +68,22 @@ impl Backwards {
                 }
             }
         }
-        // Of equal ones the last in the file stays last, and is the earliest.
+        // The sort is stable: among ties, the last part in the file is the earliest.
         parts.sort_by_key(|part| Reverse(part.begins));
         let file = Self { path: path.to_owned(), options: options.clone(), parts };
         Ok((decoder.checkpoint().offset == length).then_some((file, decoder)))
     }
 
-    /// The earliest part that was not read yet, in order of time; `None` when there is none.
+    /// Returns the earliest unread part, sorted by time, if any.
     ///
     /// # Errors
-    /// When it cannot be read.
+    /// Fails if the file cannot be read.
     pub fn part(&mut self) -> Result<Option<Order>, Error> {
         let Some(Part { start, end, .. }) = self.parts.pop() else { return Ok(None) };
         let mut decoder = Decoder::resume(self.options.clone(), &start);
         let (mut order, mut at, mut ended) = (Order::new(weight), start.offset, false);
         loop {
-            // What is behind the part tells where its last batch ends.
+            // The bytes after the part determine where its last batch ends.
             match decoder.next_batch(ended) {
                 Some(batch) => {
                     let last = batch.end_offset >= end;

@@ -1,4 +1,4 @@
-//! Files in the wrong order, with less room than they take.
+//! Tests unsorted files that are larger than the sort buffer.
 
 use crate::inputs::{Input, Next};
 use host::Place;
@@ -7,10 +7,10 @@ use std::io::Write as _;
 use threat::entropy::Rng;
 use threat::{Event, SourceId};
 
-/// Room for a few hundred records.
+/// Enough for a few hundred records.
 const ROOM: usize = 256 << 10;
 
-/// Records, one every seven seconds.
+/// The number of records, seven seconds apart.
 const LINES: u32 = 30_000;
 
 fn line(number: u32) -> String {
@@ -19,7 +19,7 @@ fn line(number: u32) -> String {
     format!("Jan  {} {hour:02}:{minute:02}:{second:02} gate app[{number}]: hello\n", day + 1)
 }
 
-/// All events in the order in which they are judged, and the input at its end.
+/// Returns all events in analysis order, and the exhausted input.
 async fn read(name: &str, bytes: &[u8]) -> (Vec<Event>, Input) {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join(name);
@@ -42,7 +42,7 @@ async fn read(name: &str, bytes: &[u8]) -> (Vec<Event>, Input) {
 async fn a_file_that_runs_backwards_is_read_from_its_end_however_long_it_is() {
     let log: String = (0..LINES).rev().map(line).collect();
     let (events, input) = read("auth.log", log.as_bytes()).await;
-    // Its first record stands on the last line.
+    // The earliest record is on the last line.
     let lines: Vec<u64> = events.iter().map(|event| event.position.line).collect();
     assert!(lines.into_iter().eq((1..=u64::from(LINES)).rev()));
     assert!(events.is_sorted_by_key(|event| event.time));

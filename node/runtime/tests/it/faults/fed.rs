@@ -1,4 +1,4 @@
-//! Logs without an end: flows, a log that nobody knows, and logins.
+//! Endless synthetic logs: flows, an unrecognized format, and logins.
 
 use crate::conn::{Conn, HEADER};
 use detection::ensemble::voters;
@@ -9,13 +9,13 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering::SeqCst};
 use std::time::Duration;
 use threat::{DetectorKind, EventClass};
 
-/// A batch comes so often: healthy or not, verdicts pause for so long between two.
+/// The interval between batches. Verdicts pause for this long even in a healthy run.
 pub const PACE: Duration = Duration::from_millis(20);
 
 /// Writes the next line of a log.
 pub type Lines = Box<dyn FnMut(&mut String) + Send>;
 
-/// An endless log at a steady pace, until told to end.
+/// A reader that produces log lines at a steady pace until `end` is set.
 pub struct Paced {
     pub next: Lines,
     pub end: Arc<AtomicBool>,
@@ -39,24 +39,24 @@ impl Read for Paced {
     }
 }
 
-/// A log that is fed, and who votes on its events.
+/// A synthetic log and the detectors that vote on its events.
 #[derive(Clone, Copy)]
 pub struct Fed {
     pub path: &'static str,
     pub voters: [DetectorKind; 3],
 }
 
-/// Flows: scans in them are told by rules.
+/// Flows, including scans that rules detect.
 pub const FLOWS: Fed = Fed { path: "conn", voters: voters(EventClass::Flow) };
 
-/// The same lines as a log that nobody knows.
+/// The same lines under an unrecognized log type.
 pub const OTHERS: Fed = Fed { path: "custom", voters: voters(EventClass::Generic) };
 
-/// Logins: what accounts do is voted on by their profiles.
+/// Logins, on which user profiles vote.
 pub const LOGINS: Fed = Fed { path: "sshd", voters: voters(EventClass::Authentication) };
 
 impl Fed {
-    /// What stands at the top of the log.
+    /// Returns the log's header.
     pub fn header(&self) -> String {
         match self.path {
             "sshd" => String::new(),
@@ -64,7 +64,7 @@ impl Fed {
         }
     }
 
-    /// A log to learn from.
+    /// Returns a log for training.
     pub fn log(&self, lines: u64) -> String {
         match self.path {
             "sshd" => {
@@ -76,7 +76,7 @@ impl Fed {
         }
     }
 
-    /// The lines to judge.
+    /// Returns a generator of the lines to analyze.
     pub fn lines(&self) -> Lines {
         let mut conn = Conn::new(11, 0.2, true);
         match self.path {
@@ -92,7 +92,8 @@ impl Fed {
     }
 }
 
-/// The `n`th login: twenty accounts, each from its own machine to one of three servers.
+/// Writes the `n`th login. Twenty accounts each log in from their own machine to one of three
+/// servers.
 fn login(n: u64, out: &mut String) {
     let (second, account) = (n / 8, n * 7 % 20);
     let (hour, minute, second) = (second / 3_600 % 24, second / 60 % 60, second % 60);

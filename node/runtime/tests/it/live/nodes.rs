@@ -1,4 +1,4 @@
-//! Nodes of a cluster as `watchfire node` runs them, on loopback and within this process.
+//! In-process cluster nodes on loopback, started as `watchfire node` starts them.
 
 use actors::observe::Directory;
 use admin::adapters::cluster_files::{credentials, write_made};
@@ -21,18 +21,18 @@ use tokio::time::{sleep, timeout};
 
 pub const LONG: Duration = Duration::from_secs(60);
 
-/// A cluster's authority and the folders of its nodes.
+/// A test cluster's certificate authority and data directories.
 pub struct Cluster {
     folder: tempfile::TempDir,
     authority: authority::Made,
     rules: Arc<RuleSet>,
 }
 
-/// A node that runs.
+/// A running node.
 pub struct Live {
     pub running: Running,
     pub address: String,
-    /// Says why its actors have given up.
+    /// Resolves to the reason once the supervision tree gives up.
     pub actors: JoinHandle<String>,
 }
 
@@ -62,8 +62,8 @@ impl Cluster {
         Links::new(credentials(&tls).unwrap(), Arc::new(Tcp), None, 1)
     }
 
-    /// Starts a node, for the first time or again; it founds the cluster if it has no `seeds`. Its
-    /// region is its name's first part, and the one that founds votes alone.
+    /// Starts or restarts a node. A new node without `seeds` bootstraps the cluster and is its only
+    /// voter. The region is the first part of the name.
     pub async fn start(&self, name: &str, seeds: &[&str]) -> Live {
         let region = name.split('-').next().unwrap();
         let data = self.path(name);
@@ -108,7 +108,7 @@ impl Live {
         self.running.data.directory()
     }
 
-    /// How its tree differs from the declared one.
+    /// Returns the differences between the live and the declared supervision tree.
     fn differences(&self) -> Vec<Difference> {
         let tree = self.directory().and_then(|all| all.tree("node"));
         tree.map_or_else(
@@ -117,7 +117,7 @@ impl Live {
         )
     }
 
-    /// Waits until its tree is the declared one; says how long that took.
+    /// Waits until the live tree matches the declared one, and returns the time taken.
     pub async fn whole(&self, within: Duration) -> Duration {
         let begun = Instant::now();
         loop {
@@ -130,7 +130,7 @@ impl Live {
         }
     }
 
-    /// Ends it as `watchfire node` does.
+    /// Shuts the node down as `watchfire node` does.
     pub async fn end(self) {
         if !self.actors.is_finished() {
             self.actors.abort();
@@ -142,7 +142,7 @@ impl Live {
     }
 }
 
-/// Sends a log until all of it is acknowledged by a majority of the region.
+/// Sends a log and waits until a majority of the region has acknowledged all of it.
 pub async fn send(operator: &Links, to: &[String], source: &str, log: &[u8]) -> u64 {
     let sending = Sending {
         fabric: operator,

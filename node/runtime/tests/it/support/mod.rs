@@ -1,4 +1,4 @@
-//! Made-up reports for tests and for the demo: seeded, so that golden files stay the same.
+//! Synthetic reports for tests and the demo. They are seeded, so that golden files are stable.
 
 use report::model::*;
 use std::collections::BTreeMap;
@@ -48,7 +48,7 @@ fn voted(detector: DetectorKind, score: f32, tail: f32, threat: bool) -> Vote {
     Vote { detector, ballot: Ballot::Voted { score, tail, threat } }
 }
 
-/// A replayable verdict with all kinds of reasons.
+/// Returns a replayable verdict with every kind of evidence.
 pub fn example(t: &Threat, raw: &str, third: Ballot) -> Example {
     let target = t.targets.top().first().map_or("?".to_owned(), |x| x.0.to_string());
     Example {
@@ -97,7 +97,7 @@ pub fn example(t: &Threat, raw: &str, third: Ballot) -> Example {
     }
 }
 
-/// A threat of `who` with usual values.
+/// Returns a finding for `host` with typical values.
 pub fn threat(
     who: &str,
     class: ThreatClass,
@@ -127,7 +127,7 @@ pub fn threat(
 const RAW: &str = "1547000095.231\tCnA3ib2VxS6dQ7fT8j\t192.168.1.116\t38422\t198.51.100.7\t6667\
     \ttcp\tirc\t2.999500\t812000\t0\tS0\t-\t-\t0\tS\t5\t300\t0\t0\t-";
 
-/// Frame of a report over given threats.
+/// Returns a basic report that contains `findings`.
 fn frame(threats: Vec<Threat>, events: u64) -> RunReport {
     let flagged: u64 = threats.iter().map(|t| t.count).sum();
     let mut by_severity = BTreeMap::new();
@@ -183,7 +183,7 @@ fn frame(threats: Vec<Threat>, events: u64) -> RunReport {
     }
 }
 
-/// One finding, one incident.
+/// Returns a report with one finding and one incident.
 pub fn one() -> RunReport {
     let t = threat(
         "192.168.1.116",
@@ -198,7 +198,8 @@ pub fn one() -> RunReport {
     r
 }
 
-/// An infected host, many scanners and guessers, trouble with a source and a voter.
+/// Returns a report with an infected host, many brute-force sources, parse errors and a missing
+/// voter.
 pub fn mixed() -> RunReport {
     let mut all = vec![
         threat(
@@ -258,7 +259,7 @@ pub fn mixed() -> RunReport {
     r
 }
 
-/// As many findings as wanted, of many kinds.
+/// Returns a report with the given number of findings of many classes.
 pub fn many(findings: usize) -> RunReport {
     let mut rng = Rng::new(5);
     let mut all = BTreeMap::new();
@@ -292,7 +293,7 @@ pub fn many(findings: usize) -> RunReport {
     r
 }
 
-/// Nothing found yet.
+/// Returns a report from the learning phase, without findings.
 pub fn learning() -> RunReport {
     let mut r = frame(Vec::new(), 1_200);
     r.state = RunState::Learning { rows: 1_200, needed: 5_000 };

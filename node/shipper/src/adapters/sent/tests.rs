@@ -2,7 +2,7 @@ use super::*;
 use flate2::{Compression, write::GzEncoder};
 use std::io::Write as _;
 
-/// A sender's folder with logs in it, and what it noted of a cluster.
+/// A directory with logs and their saved positions.
 struct Sender {
     at: tempfile::TempDir,
 }
@@ -28,7 +28,7 @@ impl Sender {
         Notes::open(&self.path("state"), &self.path("operator.toml")).unwrap()
     }
 
-    /// Where a file is sent from, and as what.
+    /// Returns the source name and offset at which a file would resume.
     fn begin(&self, name: &str) -> (String, u64) {
         let mut standing = self.notes().of_file(&self.path(name), &self.path(name), None).unwrap();
         let mut input = ByteSource::open(&Place::File(self.path(name))).unwrap();
@@ -36,7 +36,7 @@ impl Sender {
         (standing.source, standing.at.offset)
     }
 
-    /// Sends an input to its end; how many events it had that were not acknowledged before.
+    /// Sends an input to its end and returns the number of new events.
     fn send(&self, mut standing: Standing, mut input: ByteSource) -> u64 {
         assert!(standing.pass(&mut input).unwrap());
         let mut decoder = Decoder::resume(Options::default(), &standing.at);
@@ -74,7 +74,7 @@ fn line(n: u32) -> String {
     format!("{{\"ts\":{n}.5,\"a\":2}}\n")
 }
 
-/// A table whose header is longer than what tells most logs apart.
+/// Returns a table whose header is longer than the usual fingerprint.
 fn table(day: u32, rows: u32) -> String {
     let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
     let cells = ",0".repeat(200);
@@ -82,7 +82,7 @@ fn table(day: u32, rows: u32) -> String {
     format!("time,src_ip{names}\n") + &(0..rows).map(row).collect::<String>()
 }
 
-/// `watchfire up` in an empty folder is another cluster of the same name at the same ports.
+/// `watchfire up` in an empty directory creates a new cluster with the same name and ports.
 #[test]
 fn another_cluster_has_acknowledged_nothing() {
     let sender = Sender::new();
@@ -100,14 +100,14 @@ fn a_file_that_was_rotated_is_known_by_its_bytes() {
     sender.write("a.log", &line(1));
     assert_eq!(sender.send_file("a.log", None), 1);
     let known = sender.begin("a.log");
-    // It grows, is renamed, and another one comes.
+    // The file grows, is renamed and is replaced.
     sender.write("a.log", &(line(1) + &line(2)));
     assert_eq!(sender.begin("a.log"), known);
     std::fs::rename(sender.path("a.log"), sender.path("a.log.1")).unwrap();
     sender.write("a.log", &line(3));
     assert_eq!(sender.begin("a.log.1"), known);
     assert_ne!(sender.begin("a.log").0, known.0);
-    // It is packed, sent, and renamed again.
+    // It is compressed, sent and renamed again.
     std::fs::remove_file(sender.path("a.log.1")).unwrap();
     sender.pack("a.log.2.gz", &(line(1) + &line(2)));
     assert_eq!(sender.begin("a.log.2.gz"), known);
@@ -121,7 +121,7 @@ fn a_file_that_was_rotated_is_known_by_its_bytes() {
 #[test]
 fn only_a_log_with_the_same_bytes_goes_on_where_it_was() {
     let sender = Sender::new();
-    // Each day another table lies at the same path, with the same long header.
+    // Each day a different table with the same long header is at the same path.
     for day in 1..4 {
         for (rows, new) in [(20, 20), (20, 0), (30, 10)] {
             sender.write("a.csv", &table(day, rows));
@@ -132,12 +132,12 @@ fn only_a_log_with_the_same_bytes_goes_on_where_it_was() {
             assert_eq!(sender.send_file("c.csv", Some("table")), new, "day {day}, named");
         }
     }
-    // So it is with pipes, whoever came between.
+    // The same holds for pipes, in any order.
     for (day, new) in [(1, 20), (2, 20), (1, 0), (2, 0), (3, 20)] {
         assert_eq!(sender.send_pipe(&table(day, 20)), new, "day {day}, piped");
     }
     assert_eq!(sender.send_pipe(&table(1, 25)), 5);
-    // What begins alike and differs later is told before any of it is sent.
+    // A log that differs after a common prefix is detected before anything is sent.
     let (one, other) = (table(5, 20), table(5, 10) + &table(6, 20));
     sender.send_pipe(&one);
     let mut input = ByteSource::new("-".into(), std::io::Cursor::new(other)).unwrap();
@@ -145,7 +145,7 @@ fn only_a_log_with_the_same_bytes_goes_on_where_it_was() {
     assert!(!standing.pass(&mut input).unwrap());
 }
 
-/// As `olddir` of logrotate does it.
+/// Mimics the `olddir` option of logrotate.
 #[test]
 fn a_log_that_was_moved_to_another_folder_is_the_same_and_a_copy_of_it_is_not() {
     let sender = Sender::new();
@@ -166,8 +166,7 @@ fn a_log_that_was_moved_to_another_folder_is_the_same_and_a_copy_of_it_is_not() 
     assert_eq!(sender.send_file("old/a.log.2", None), 0);
 }
 
-/// Notes of released versions: without marks, and with none of what came before the position in a
-/// packed file.
+/// Earlier releases saved no fingerprints, or no tail fingerprint for compressed files.
 #[test]
 fn what_older_versions_noted_goes_on() {
     let sender = Sender::new();
@@ -191,7 +190,7 @@ fn what_older_versions_noted_goes_on() {
     sender.write("a.log", &(text.clone() + &line(100)));
     std::fs::rename(sender.path("b.log.1.gz"), sender.path("b.log.2.gz")).unwrap();
     assert_eq!((sender.send_file("a.log", None), sender.send_file("b.log.2.gz", None)), (1, 0));
-    // From then on they are known by their bytes.
+    // From here on, they are identified by content.
     sender.write("a.log", &(line(101) + &text + &line(102)));
     assert_eq!(sender.send_file("a.log", None), 102);
 }
