@@ -1,34 +1,34 @@
-//! What the control log has agreed on, for the journal: each thing is told once, by whoever
-//! applied it first.
+//! Tracks committed control log entries, so that each change is recorded in the journal once, by
+//! the first node to apply it.
 
 use crate::journal::What;
 use regions::control_log::{Client, Command, ControlLog, Reply, Request};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::Text;
 
-/// What a client's flags are called.
+/// Name prefix of the flags that clients write.
 pub const KEY: &str = "key-";
 
-/// What has been agreed on so far.
+/// The control log state committed so far.
 #[derive(Debug, Default)]
 pub struct Agreed {
-    /// The chain after each entry, from index 1 on.
+    /// The hash chain value after each entry, starting at index 1.
     chains: Vec<u64>,
-    /// Bundle and epoch in use, by region.
+    /// Active bundle version and epoch, by region.
     uses: Vec<(u64, u64)>,
     /// Owner and epoch, by workload.
     pub owners: BTreeMap<u32, (Option<u64>, u64)>,
-    /// Writes that were done, and what each key was written with last.
+    /// Applied writes, and the last value of each key.
     writes: BTreeSet<(Client, u64)>,
     values: BTreeMap<u32, u64>,
-    /// Who acted for each workload last, under which epoch.
+    /// Epoch and node of the last effect, by workload.
     pub acted: BTreeMap<u32, (u64, usize)>,
-    /// Requests that were given an epoch.
+    /// Requests that were assigned an epoch.
     epochs: BTreeSet<(Client, u64)>,
 }
 
 impl Agreed {
-    /// Whether a node is the first that applied an entry.
+    /// Records an applied entry. Returns `true` if no node has applied it before.
     pub fn is_first(&mut self, index: u64, chain: u64) -> bool {
         let known = self.chains.len() as u64;
         if index > known {
@@ -38,25 +38,27 @@ impl Agreed {
         false
     }
 
-    /// The last index that a node has applied.
+    /// Returns the highest index that any node has applied.
     pub const fn last(&self) -> u64 {
         self.chains.len() as u64
     }
 
-    /// The chain up to an entry that somebody applied.
+    /// Returns the hash chain value at `index`, or 0 if no node has applied that entry.
     pub fn chain_at(&self, index: u64) -> u64 {
         let at = index.checked_sub(1).and_then(|i| self.chains.get(i as usize));
         at.copied().unwrap_or_default()
     }
 
-    /// Whether a key had another value before it got this one again.
+    /// Returns whether the last recorded value of `key` differs from `value`.
     fn overwritten(&self, key: u32, value: Option<&Text>) -> bool {
         let value = value.and_then(|v| v.parse().ok());
         self.values.get(&key).copied() != value
     }
 
-    /// A request was applied first. `log` is the state after it, `regions` are the plan's,
-    /// `place_of` finds a node of the plan by its id.
+    /// Emits the journal events for a request that is applied for the first time.
+    ///
+    /// `log` is the state after the request, `regions` are the plan's regions, and `index_of` maps
+    /// a node ID to its index in the plan.
     pub fn tell(
         &mut self,
         (index, request, reply): (u64, &Request, &Reply),
@@ -68,7 +70,7 @@ impl Agreed {
         if let (Command::SetFlag { name, value }, None) = (&request.command, reply.refusal())
             && let Some(key) = name.strip_prefix(KEY).and_then(|k| k.parse().ok())
         {
-            // A retry of what was done before is no write.
+            // A retry of an applied request is not a new write.
             let done = self.writes.insert((request.client, request.sequence));
             let again = log.settings().flags().get(name) == value.as_ref();
             if done || (again && self.overwritten(key, value.as_ref())) {

@@ -1,4 +1,4 @@
-//! Many seeds of one experiment, on as many threads as there are.
+//! Runs an experiment with many seeds in parallel.
 
 use crate::experiment::{Experiment, Limit, Seeds};
 use crate::invariants::{SOMETIMES, is_seen};
@@ -9,42 +9,39 @@ use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 use std::sync::{Mutex, PoisonError};
 use threat::lock;
 
-/// Runs that are kept of each invariant that was broken.
+/// Maximum number of failed runs retained per violated invariant.
 const KEPT: usize = 3;
 
-/// What many seeds say.
+/// The aggregated results of many seeds.
 #[derive(Debug, Default)]
 pub struct Campaign {
-    /// Seeds that were run.
+    /// Number of seeds run.
     pub seeds: u64,
-    /// Of these passed.
     pub passed: u64,
-    /// Said nothing.
     pub inconclusive: u64,
-    /// Failed.
     pub failed: u64,
-    /// The first failures of each invariant, by seed.
+    /// The lowest failing seeds of each invariant, with their runs.
     pub failures: BTreeMap<&'static str, BTreeMap<u64, Box<Run>>>,
-    /// How many seeds broke each invariant.
+    /// Number of failing seeds, by invariant.
     pub broken: BTreeMap<&'static str, u64>,
-    /// The first run that passed, and the first that said nothing.
+    /// The passing run and the inconclusive run with the lowest seeds.
     pub examples: BTreeMap<Verdict, Box<Run>>,
-    /// In how many seeds each goal was reached.
+    /// Number of seeds that reached each coverage goal.
     pub sometimes: BTreeMap<&'static str, u64>,
-    /// Why runs said nothing, and in how many.
+    /// Number of inconclusive runs, by reason.
     pub doubts: BTreeMap<String, u64>,
-    /// Operations of all.
+    /// Operation counts across all runs.
     pub tally: Tally,
-    /// Virtual microseconds of all.
+    /// Total simulated time, in microseconds.
     pub virtual_time: u64,
-    /// Events of all.
+    /// Total number of simulation steps.
     pub steps: u64,
-    /// The limit at which it was given up before its last seed.
+    /// The limit that aborted the campaign before its last seed, if any.
     pub given_up: Option<Limit>,
 }
 
 impl Campaign {
-    /// Counts a run that is over.
+    /// Adds a finished run.
     pub fn add(&mut self, run: Run) {
         self.seeds += 1;
         self.virtual_time += run.plan.end();
@@ -80,7 +77,7 @@ impl Campaign {
         }
     }
 
-    /// Goals that the experiment asks for and no seed reached.
+    /// Returns the coverage goals that the experiment requires and no seed reached.
     pub fn missed(&self, experiment: &Experiment) -> Vec<&'static str> {
         let asked: BTreeSet<&str> =
             experiment.invariants.sometimes.iter().map(String::as_str).collect();
@@ -89,12 +86,12 @@ impl Campaign {
         goals.filter(|id| !self.sometimes.contains_key(id)).collect()
     }
 
-    /// What all of it says.
+    /// Returns the overall verdict.
     pub fn verdict(&self, experiment: &Experiment) -> Verdict {
         if self.failed > 0 {
             return Verdict::Fail;
         }
-        // A seed that says nothing is none that passed.
+        // An inconclusive seed does not count as a pass.
         let silent = self.inconclusive > 0 || self.given_up.is_some();
         if self.passed == 0 || silent || !self.missed(experiment).is_empty() {
             return Verdict::Inconclusive;
@@ -103,14 +100,14 @@ impl Campaign {
     }
 }
 
-/// Changes a plan before it runs.
+/// A hook that modifies a plan before it runs.
 pub type Change<'a> = &'a (dyn Fn(&mut Plan) + Sync);
 
-/// Hears of a run that is over.
+/// A hook that is called with each finished run.
 pub type Told<'a> = &'a (dyn Fn(&Run) + Sync);
 
-/// Runs seeds until all are, or `stop` says so. `change` changes each plan before it runs, `told`
-/// hears of each run that is over.
+/// Runs `seeds` until all are done or `stop` is set. Calls `change` on each plan before it runs,
+/// and `on_run` after each run.
 pub fn run(
     experiment: &Experiment,
     seeds: Seeds,
@@ -132,7 +129,7 @@ pub fn run(
                     change(&mut plan);
                     let run = Run::of(&plan, experiment);
                     told(&run);
-                    // Adding does not panic.
+                    // `add` does not panic, so the lock cannot be poisoned.
                     lock(&campaign).add(run);
                 }
             });

@@ -1,7 +1,8 @@
-//! A chaos experiment: a TOML file that says what runs, what breaks and what must hold.
+//! Chaos experiments: TOML files that specify the cluster, the faults to inject and the invariants
+//! to check.
 //!
-//! One format for every world. Everything that is drawn at random in a run follows from the file
-//! and a seed; [`crate::plan`] makes both into an explicit plan.
+//! All worlds share one format. Every random choice in a run derives from the file and a seed,
+//! which [`crate::plan`] expands into an explicit plan.
 
 mod check;
 mod fault;
@@ -27,27 +28,27 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-/// The format of the file.
+/// The supported file format version.
 const FORMAT: u32 = 1;
 
-/// Nodes of one experiment: as many as a cluster may have would take a machine's memory.
+/// Maximum number of nodes in an experiment. A cluster of the largest supported size would exhaust
+/// one machine's memory.
 pub const NODES: usize = 64;
 
-/// Virtual time of one run.
+/// Maximum simulated duration of a run.
 pub const LONGEST: Duration = Duration::from_secs(24 * 3_600);
 
-/// Why a text is no experiment.
+/// An error in an experiment file.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// Not the format; the message has line and column.
+    /// The file does not match the format. The message includes line and column.
     #[error("{0}")]
     Toml(#[from] toml::de::Error),
-    /// A value that makes no sense.
+    /// A field has an invalid value.
     #[error("{field}: {what}")]
     Invalid {
-        /// Where.
         field: String,
-        /// What is wrong, and what would be right.
+        /// The problem and the accepted values.
         what: String,
     },
 }
@@ -58,27 +59,25 @@ impl Error {
     }
 }
 
-/// Where an experiment runs.
+/// The environment in which an experiment runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum World {
-    /// The engine's machines in one queue of virtual time.
+    /// The engine's state machines, driven by one virtual-time event queue.
     Virtual,
-    /// The node's parts on a simulated network and disk, in one process.
+    /// Real node components on a simulated network and disk, in one process.
     InProcess,
-    /// The binary, in network namespaces.
+    /// The real binary, in network namespaces.
     Processes,
-    /// Every one.
+    /// Each of the other worlds.
     All,
 }
 
-/// Which seeds are run.
+/// A range of seeds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Seeds {
-    /// The first.
     pub from: u64,
-    /// How many.
     pub count: u64,
 }
 
@@ -88,23 +87,23 @@ impl Default for Seeds {
     }
 }
 
-/// Faults drawn at random, for each seed others.
+/// Swarm testing options: faults are chosen at random for each seed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Swarm {
-    /// Families of faults to draw from; each is in a seed with probability one half.
+    /// Fault families to sample from. A seed enables each kind of fault with probability 0.5 (less
+    /// for access faults).
     pub enable: Vec<Family>,
-    /// Faults at one time.
+    /// Number of concurrent faults.
     #[serde(default = "Swarm::intensity")]
     pub intensity: Words<u32>,
-    /// Whether delays, batches and limits inside of nodes are drawn, too.
+    /// Whether to also randomize delays, batch sizes and limits inside nodes.
     #[serde(default)]
     pub buggify: bool,
-    /// Whether the cluster's size is drawn: 1 to 5 regions, 1 to 9 nodes.
+    /// Whether to randomize the cluster size: 1 to 5 regions of up to 3 nodes.
     #[serde(default)]
     pub sizes: bool,
-    /// Whether it is drawn how much each workload asks: as the file says, or a half, a quarter or
-    /// an eighth of it.
+    /// Whether to scale each workload's rate by a random factor of 1, 1/2, 1/4 or 1/8.
     #[serde(default)]
     pub loads: bool,
 }
@@ -119,28 +118,27 @@ impl Swarm {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Family {
-    /// Links.
+    /// Network faults.
     Net,
-    /// Nodes that end, stop and come back.
+    /// Process crashes, pauses and restarts.
     Process,
-    /// Disks.
+    /// Disk faults.
     Storage,
-    /// Clocks.
+    /// Clock steps and drift.
     Clock,
-    /// Actors inside of nodes.
+    /// Actor failures inside nodes.
     Actor,
-    /// Nodes that join and leave.
+    /// Membership changes.
     Membership,
-    /// More events than usual.
+    /// Load spikes and malformed input.
     Load,
-    /// Who is let in, and what is taken for their words.
+    /// Authentication and message integrity.
     Access,
-    /// What a machine has for its node.
+    /// CPU and memory limits.
     Resource,
 }
 
 impl Family {
-    /// All.
     pub const ALL: [Self; 9] = [
         Self::Net,
         Self::Process,
@@ -154,26 +152,26 @@ impl Family {
     ];
 }
 
-/// What is written beside the verdict.
+/// The reports to write in addition to the verdict.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Reports {
-    /// A page for each run that did not pass, and for the first that did.
+    /// Write an HTML report for each run that did not pass, and for the first that did.
     pub html: bool,
-    /// The same as JSON, which can be replayed.
+    /// Write the same reports as replayable JSON.
     pub json: bool,
-    /// What is written beside them of a run that failed.
+    /// Additional artifacts for failed runs.
     #[serde(skip_serializing_if = "BTreeSet::is_empty")]
     pub on_fail: BTreeSet<OnFail>,
 }
 
-/// What is written of a run that failed.
+/// An artifact to write for a failed run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OnFail {
-    /// The smallest plan that still fails, as an experiment.
+    /// The smallest plan that still fails, as an experiment file.
     Shrink,
-    /// All that happened, a line for each event.
+    /// The full journal, one event per line.
     Trace,
 }
 
@@ -183,79 +181,73 @@ impl Default for Reports {
     }
 }
 
-/// An experiment.
+/// A parsed experiment file.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Experiment {
-    /// [`FORMAT`].
+    /// The file format version. Must be [`FORMAT_VERSION`].
     pub format: u32,
-    /// Its name, which names its reports.
+    /// The experiment name, also used in report file names.
     pub name: String,
-    /// What it is for, in a sentence.
+    /// A one-sentence description.
     #[serde(default)]
     pub about: String,
-    /// Where it runs, unless the command line says otherwise.
+    /// The world to run in, unless overridden on the command line.
     #[serde(default = "Experiment::world")]
     pub world: World,
-    /// Which seeds.
     #[serde(default)]
     pub seeds: Seeds,
-    /// The safety phase, in which faults happen.
+    /// Length of the safety phase, during which faults are injected.
     #[serde(with = "units::duration")]
     pub duration: Duration,
-    /// The liveness phase after it, in which a healthy core has to get on.
+    /// Length of the subsequent liveness phase, during which a healthy core must make progress.
     #[serde(default = "Experiment::heal", with = "units::duration")]
     pub heal: Duration,
-    /// Who is healthy in the liveness phase.
+    /// The nodes that are healed for the liveness phase.
     #[serde(default)]
     pub core: Core,
-    /// Regions, nodes, voters.
     pub topology: Topology,
-    /// Links between regions; those not named are of one city.
+    /// Links between regions. Unlisted links have metro-area latency.
     #[serde(default, rename = "link")]
     pub links: Vec<Link>,
-    /// What clients do.
     #[serde(default, rename = "workload")]
     pub workloads: Vec<Workload>,
-    /// What has to hold before the first fault.
+    /// Conditions that must hold before the first fault.
     #[serde(default, skip_serializing_if = "is_usual")]
     pub steady_state: SteadyState,
-    /// Faults at given times.
+    /// Explicitly scheduled faults.
     #[serde(default, rename = "fault")]
     pub faults: Vec<FaultOptions>,
-    /// Faults drawn by seed.
+    /// Randomly generated faults.
     pub swarm: Option<Swarm>,
-    /// When it is given up.
+    /// Limits that abort the experiment.
     #[serde(default, skip_serializing_if = "Stop::is_never")]
     pub stop: Stop,
-    /// What must hold.
     #[serde(default, skip_serializing_if = "is_usual")]
     pub invariants: Invariants,
-    /// What is written.
     #[serde(default, skip_serializing_if = "is_usual")]
     pub report: Reports,
-    /// The insides of nodes, where they are not as usual: a shrunk run says how they were drawn.
+    /// Overrides of node-internal parameters. A shrunk run records its randomized values here.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tuning: Option<Tuning>,
-    /// The planted bug that is live, by name; for programs that have them.
+    /// Name of the injected bug to enable, in builds that include mutants.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mutant: Option<String>,
 }
 
-/// Whether it is as in files that say nothing of it.
 fn is_usual<T: Default + PartialEq>(said: &T) -> bool {
     *said == T::default()
 }
 
-/// Who is healthy in the liveness phase.
+/// The set of nodes that is healed for the liveness phase.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Core {
-    /// All nodes and links are mended.
+    /// All nodes and links.
     #[default]
     All,
-    /// A majority of the voters drawn by seed, and one node of each region at least, are mended;
-    /// the others stay in the state in which they are.
+    /// A random majority of the voters and at least one node per region. The other nodes stay as
+    /// they are.
     RandomMajority,
 }
 
@@ -268,28 +260,28 @@ impl Experiment {
         Duration::from_secs(20)
     }
 
-    /// Reads and checks the text of a file.
+    /// Parses and validates an experiment file.
     ///
     /// # Errors
-    /// [`Error::Toml`] with the position, [`Error::Invalid`] with the field.
+    /// Returns [`Error::Toml`] with the position, or [`Error::Invalid`] with the field.
     pub fn parse(text: &str) -> Result<Self, Error> {
         let experiment: Self = toml::from_str(text)?;
         experiment.check()?;
         Ok(experiment)
     }
 
-    /// Its text, which [`Self::parse`] reads.
+    /// Serializes the experiment to TOML that [`Self::parse`] accepts.
     ///
     /// # Errors
-    /// What of it no file can say.
+    /// Fails if a value cannot be represented in TOML.
     pub fn text(&self) -> Result<String, String> {
         toml::to_string(self).map_err(|error| error.to_string())
     }
 
-    /// What is wrong with it beyond its form.
+    /// Validates the constraints that the schema cannot express.
     ///
     /// # Errors
-    /// [`Error::Invalid`].
+    /// Returns [`Error::Invalid`] for the first violated constraint.
     pub fn check(&self) -> Result<(), Error> {
         if self.format != FORMAT {
             let what =
@@ -326,7 +318,7 @@ impl Experiment {
     }
 }
 
-/// Microseconds of a time of either sign, such as `-30s`.
+/// Parses a signed duration such as `-30s` into microseconds.
 pub fn signed_micros(text: &str) -> Option<i64> {
     units::micros(text).ok()
 }

@@ -1,15 +1,16 @@
-//! The in-process world: the very parts of which a node's process is made (consensus by openraft,
-//! replication, coordination, the fabric, redb), each node on a runtime of its own with a
-//! clock that stands still, over links and disks that the plan breaks. All on one thread, in turns
-//! of one [`net::TICK`], or of some where nothing arrives ([`net::LAG`]), so that the same plan
-//! gives the same run.
+//! The in-process world: production node components (openraft, replication, coordination, the
+//! transport, redb) on a simulated network and simulated disks.
 //!
-//! Other than sockets and files, nothing is replaced: the ports are [`cluster::fabric::Transport`],
-//! redb's `StorageBackend` ([`store::sim`]), the wall clock and the clock of leases. A process that
-//! is killed is a runtime that is dropped; one that is paused is not stepped.
+//! Each node has its own tokio runtime with a paused clock. All runtimes are stepped on one thread,
+//! by one [`net::TICK`] at a time or by up to [`net::MAX_LAG`] while idle, so a plan always
+//! produces the same run.
 //!
-//! turmoil would step hosts in the same way. Its links drop what a partition holds up without
-//! sending it again, and it cannot pause a host nor let its clock drift, which experiments need.
+//! Only I/O and time are replaced: [`cluster::fabric::Transport`], redb's `StorageBackend`
+//! ([`store::sim`]), the wall clock and the lease clock. Killing a process drops its runtime. A
+//! paused process is not stepped.
+//!
+//! turmoil steps hosts the same way, but does not fit: its partitions drop packets without
+//! retransmitting them, and it supports neither pausing a host nor clock drift.
 
 mod actors;
 mod actuators;
@@ -51,17 +52,17 @@ use threat::entropy::mix64;
 use threat::lock;
 use trust::Trust;
 
-/// Time between two looks at all nodes.
+/// Interval at which the state of all nodes is polled.
 const LOOK: Micros = 20 * MILLI;
 
-/// A process that ended by itself is started again after this, as a service manager does.
+/// Delay before a process that exited on its own is restarted, as a service manager would do.
 const AGAIN: Micros = SECOND;
 
-/// Whether a plan gives the same run again: tokio draws from a seed only in programs that were
-/// built with this repository's `.cargo/config.toml`.
+/// Whether runs are reproducible. tokio's RNG can be seeded only in builds that use this
+/// repository's `.cargo/config.toml`.
 pub const REPEATS: bool = cfg!(tokio_unstable);
 
-/// What is due at a time.
+/// A scheduled simulation event.
 #[derive(Clone, Copy, Debug)]
 enum Due {
     Fault(schedule::Due),
@@ -72,7 +73,7 @@ enum Due {
     Knock(usize),
 }
 
-/// A run.
+/// The state of one run in the in-process world.
 pub struct InProcess {
     common: Common,
     hosts: Vec<Host>,
@@ -83,22 +84,22 @@ pub struct InProcess {
     due: BTreeMap<(Micros, u64), Due>,
     order: u64,
     faults: faults::State,
-    /// Term that each node led last, and for how many workloads it acted.
+    /// The term in which each node currently leads, and the number of workloads it acts for.
     led: Vec<Option<u64>>,
     acting: Vec<u32>,
     paused_at: Vec<Micros>,
-    /// The receiver of effects that knows epochs.
+    /// A receiver of effects that enforces fencing tokens.
     sink: Fences,
-    /// Requests of the world itself.
+    /// Sequence number of the last control log request made by the harness.
     requests: u64,
-    /// Actors that failed and were not seen to be up again.
+    /// Failed actors that have not been seen to restart yet.
     failed: actors::Failed,
 }
 
 /// Runs a plan.
 ///
 /// # Errors
-/// Why there is no run: its cluster did not come about.
+/// Fails if the cluster does not form.
 pub fn run(plan: &Plan) -> Result<Outcome, String> {
     panics::watch();
     let mut world = InProcess::new(plan)?;
@@ -107,10 +108,10 @@ pub fn run(plan: &Plan) -> Result<Outcome, String> {
     Ok(world.finish())
 }
 
-/// How all nodes are at a time of a run.
+/// Runs a plan up to `until` and returns the state of every node.
 ///
 /// # Errors
-/// As [`run`].
+/// See [`run`].
 pub fn states(plan: &Plan, until: Micros) -> Result<Vec<NodeState>, String> {
     let mut world = InProcess::new(plan)?;
     world.set_up()?;
@@ -226,7 +227,7 @@ impl InProcess {
         }
     }
 
-    /// A process ends, and starts again after a time.
+    /// Terminates a node's process, and schedules its restart if `restart` is set.
     fn end(&mut self, at: usize, power: bool, restart: Option<Micros>) {
         if !self.hosts[at].is_up() {
             return;
@@ -243,7 +244,7 @@ impl InProcess {
         }
     }
 
-    /// Looks at all nodes: who leads, who acts for what.
+    /// Polls all nodes and records changes of leadership and workload ownership.
     fn look(&mut self) {
         for at in 0..self.hosts.len() {
             if self.hosts[at].paused.is_some() {
@@ -301,7 +302,7 @@ impl InProcess {
         }
     }
 
-    /// Tells what every node has, and gives the journal.
+    /// Records the final state of every node and returns the outcome.
     fn finish(mut self) -> Outcome {
         for host in &self.hosts {
             let told = host.within(|part| {
@@ -347,8 +348,7 @@ impl InProcess {
         let checked = seen(&self.common.seen).promises;
         self.note(None, What::Promised(checked));
         let mut journal = std::mem::take(&mut seen(&self.common.seen).journal);
-        // Within a tick hosts take turns: what the second one did early is older than what the
-        // first one did late.
+        // Hosts run one after another within a tick, so their entries may be out of time order.
         journal.entries.sort_by_key(|entry| entry.at);
         for entry in &journal.entries {
             let what = serde_json::to_vec(entry).unwrap_or_default();
@@ -372,7 +372,7 @@ impl InProcess {
         clients::start(&self.clients, &around);
     }
 
-    /// The next request of the world itself.
+    /// Wraps `command` in the harness's next control log request.
     fn request(&mut self, command: regions::control_log::Command) -> regions::control_log::Request {
         self.requests += 1;
         regions::control_log::Request { client: FOUNDER, sequence: self.requests, command }

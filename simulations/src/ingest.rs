@@ -1,7 +1,8 @@
-//! What clients send to real data paths: each a log of logins, bytes that follow from the seed and
-//! are acknowledged by class `region`; and what disks of nodes have of it at the end.
+//! The ingest workload for real data paths. Each client sends an SSH login log, derived from the
+//! seed, with `region` durability. At the end, the stored verdicts are read back from the nodes'
+//! disks.
 //!
-//! Every line has the same length, so that an offset in the log says how many events lie before it.
+//! All lines have the same length, so a byte offset maps directly to an event count.
 
 use crate::journal::{Done, Operation, Truth, What};
 use crate::operations::skewed;
@@ -18,39 +19,38 @@ use threat::Host;
 use threat::entity::{Entity, hash_bytes};
 use tokio::time::timeout;
 
-/// Bytes of a line.
+/// Length of a line, in bytes.
 pub const LINE: u64 = 96;
 
-/// How long a piece is sent for before its client gives it up for now.
+/// Time after which a client gives up on a chunk until its next operation.
 const GIVES_UP: Duration = Duration::from_secs(15);
 
-/// The year of the log, whose dates have none.
+/// The reference year, because syslog timestamps have none.
 const YEAR: i16 = 2026;
 
-/// Purposes of drawn numbers, as in the virtual world.
+/// Random stream IDs, shared with the virtual world.
 const EVENTS: u64 = 52;
 const HOSTS: u64 = 54;
 
-/// Before a client's number in the name of its source.
+/// Source names are this prefix followed by the client index.
 const SOURCE: &str = "chaos-";
 
-/// Whose log it is, and where it goes.
+/// The identity and destination of a sending client.
 pub struct Sender<'a> {
-    /// What is to happen.
     pub plan: &'a Plan,
-    /// The client, by its place among all, and its work.
+    /// The client's global index, and the index of its workload.
     pub client: usize,
     pub workload: usize,
-    /// The way to nodes, and their addresses, the first to be asked first.
+    /// The transport, and the node addresses in order of preference.
     pub fabric: &'a Fabric,
     pub nodes: Vec<String>,
 }
 
-/// What a client has sent.
+/// A client's progress through its log.
 #[derive(Default)]
 pub struct Log {
     sent: Sent,
-    /// Lines that are to be acknowledged.
+    /// Number of lines generated so far.
     lines: u64,
 }
 
@@ -59,14 +59,15 @@ impl Log {
         self.sent.at.as_ref().map_or(0, |at| at.offset) / LINE
     }
 
-    /// A client's log has so many lines more.
+    /// Appends `lines` lines to the log and returns the operation that covers all unacknowledged
+    /// lines.
     pub fn more(&mut self, client: usize, lines: u32) -> Operation {
         let start = self.acknowledged();
         self.lines += u64::from(lines);
         Operation::Judge { source: client as u32, start, end: self.lines }
     }
 
-    /// Sends what is not acknowledged yet.
+    /// Sends all unacknowledged lines.
     pub async fn send(&mut self, sender: Sender<'_>) -> Done {
         let Sender { plan, client, workload, fabric, nodes } = sender;
         let sending = Sending {
@@ -96,12 +97,12 @@ impl Log {
     }
 }
 
-/// The host that a line of a client's log is about, and what it is.
+/// Returns the host and ground truth of a line in a client's log.
 pub fn about(plan: &Plan, (client, workload): (usize, usize), line: u64) -> (u32, Truth) {
     let work = &plan.workloads[workload];
     let drawn = plan.draw(EVENTS, client as u64, line);
     let all = work.mix.benign + work.mix.known_bad + work.mix.unusual;
-    // Events that follow one another are of few hosts.
+    // All events of one batch concern the same host.
     let few = plan.draw(HOSTS, client as u64, line / u64::from(work.batch));
     let truth = match unit(drawn) * all {
         part if part < work.mix.benign => Truth::Benign,
@@ -111,7 +112,7 @@ pub fn about(plan: &Plan, (client, workload): (usize, usize), line: u64) -> (u32
     (skewed(unit(few), work), truth)
 }
 
-/// A rule that nodes know a bad line by, whatever else is in the log.
+/// A rule that matches a known-bad line without any context.
 pub const RULE: &str = "
 title: Logon of a closed account
 id: 0c9c0a0e-6b5e-4c0e-9d0b-0d5f5b1f7a11
@@ -123,14 +124,14 @@ detection:
 level: high
 ";
 
-/// A line of a client's log: a login that worked, one of an account that nobody should use, or one
-/// that did not work.
+/// Returns a line of a client's log: a successful login, a login to a closed account, or a failed
+/// login.
 fn text(plan: &Plan, whose: (usize, usize), line: u64) -> String {
     let (host, truth) = about(plan, whose, line);
     row(line, host, truth)
 }
 
-/// A line about a host.
+/// Formats a log line for `host`.
 fn row(line: u64, host: u32, truth: Truth) -> String {
     let (minute, second) = (line / 60 % 60, line % 60);
     let (hour, process) = (10 + line / 3_600 % 10, 100_000 + line % 900_000);
@@ -147,26 +148,26 @@ fn row(line: u64, host: u32, truth: Truth) -> String {
     )
 }
 
-/// So many logins that all worked, one a second, by which detectors learn what is usual.
+/// Returns `lines` successful logins, one per second, as training data for the detectors.
 pub fn usual(lines: u64) -> String {
     let host = |line: u64| threat::entropy::mix64(line / 4) % 64;
     (0..lines).map(|line| row(line, host(line) as u32, Truth::Benign)).collect()
 }
 
-/// How logs of clients are read.
+/// Returns the parser options for client logs.
 pub fn options() -> intake::Options {
     intake::Options { reference_year: YEAR, ..intake::Options::default() }
 }
 
-/// The client of a source.
+/// Returns the client index encoded in a source name.
 pub fn client_of(source: &str) -> Option<u32> {
     source.strip_prefix(SOURCE)?.parse().ok()
 }
 
-/// What a node's disk has verdicts on.
+/// Returns journal events for the verdicts in a node's store.
 ///
 /// # Errors
-/// As the store's.
+/// Fails if the store cannot be read.
 pub fn kept(store: &Store) -> store::Result<Vec<What>> {
     let (view, mut all) = (store.view()?, Vec::new());
     for name in view.ledger_sources()? {
@@ -185,7 +186,7 @@ pub fn kept(store: &Store) -> store::Result<Vec<What>> {
     Ok(all)
 }
 
-/// What the threats that a node knows count of clients' logs.
+/// Returns journal events for the per-client verdict counts in a node's findings.
 pub fn counted(plan: &Plan, threats: &[Record]) -> Vec<What> {
     let clients: u32 = plan.workloads.iter().map(|work| work.clients).sum();
     let log = |client: u32| hash_bytes(format!("{SOURCE}{client}").as_bytes());
@@ -209,7 +210,7 @@ pub fn counted(plan: &Plan, threats: &[Record]) -> Vec<What> {
     all
 }
 
-/// The host of a line, by its address in [`row`].
+/// Recovers the host number from an address written by [`format_line`].
 fn host_of(entity: &Entity) -> Option<u32> {
     let Entity::Host(Host::Ip(IpAddr::V4(address))) = entity else { return None };
     let digits = address.octets().into_iter().skip(1);

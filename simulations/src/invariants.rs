@@ -1,6 +1,7 @@
-//! What must hold in every run, whatever breaks: each invariant with its name, where it comes from,
-//! and a checker that reads a [`Journal`]. To add one: a file in `invariants/` and its line in
-//! [`CATALOGUE`].
+//! The invariants that must hold in every run, under any faults. Each has an ID, a source and a
+//! checker that reads the [`Journal`].
+//!
+//! To add one, create a file in `invariants/` and list it in [`CATALOGUE`].
 
 mod acts_once;
 mod bad_models_go;
@@ -42,47 +43,44 @@ use serde::Serialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-/// An invariant.
+/// An invariant and its checker.
 pub struct Invariant {
-    /// Its short name, as in reports.
+    /// The short ID used in reports.
     pub id: &'static str,
-    /// What must hold.
+    /// The property that must hold.
     pub says: &'static str,
-    /// Where the promise is made.
+    /// The document that makes this guarantee.
     pub source: &'static str,
-    /// Of liveness: how long it may take.
+    /// The default time bound, for liveness invariants.
     pub bound: Option<Duration>,
-    /// Looks for a violation.
+    /// Searches a run for a violation.
     pub check: fn(&Case<'_>) -> Finding,
 }
 
-/// What a checker sees.
+/// The input to a checker.
 #[derive(Clone, Copy, Debug)]
 pub struct Case<'a> {
-    /// The plan.
     pub plan: &'a Plan,
-    /// What happened.
     pub journal: &'a Journal,
-    /// The bound of this invariant, in this experiment.
+    /// The invariant's time bound in this experiment.
     pub bound: Micros,
 }
 
-/// What a checker found.
+/// The result of checking one invariant.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Finding {
-    /// It held, in so many cases.
+    /// The invariant held in this many cases.
     Held(u64),
-    /// It did not.
+    /// The invariant was violated.
     Broken {
-        /// When, first.
+        /// Time of the first violation.
         at: Micros,
-        /// What happened.
         what: String,
-        /// Entries of the journal that show it.
+        /// Indices of the journal entries that show the violation.
         evidence: Vec<usize>,
     },
-    /// Nothing of it can be seen in the world of the run.
+    /// The invariant is not observable in this run's world.
     NotJudged,
 }
 
@@ -91,12 +89,10 @@ impl Finding {
         Self::Broken { at, what: what.into(), evidence: evidence.into() }
     }
 
-    /// Whether it held.
     pub const fn held(&self) -> bool {
         matches!(self, Self::Held(_))
     }
 
-    /// Whether it did not.
     pub const fn is_broken(&self) -> bool {
         matches!(self, Self::Broken { .. })
     }
@@ -107,8 +103,8 @@ impl Case<'_> {
         self.journal.entries.iter().enumerate()
     }
 
-    /// Looks at what happened to each run of a playbook, in order: `wrong` says what is wrong with
-    /// that, and is told when the last of it happened.
+    /// Checks every playbook run. `check` receives the run's events in order and the time of the
+    /// last one, and returns a description of any violation.
     fn each_run(&self, wrong: impl Fn(&[Responded], Micros) -> Option<&'static str>) -> Finding {
         let mut runs: BTreeMap<u64, (Vec<Responded>, Vec<usize>, Micros)> = BTreeMap::new();
         for (place, entry) in self.entries() {
@@ -126,18 +122,20 @@ impl Case<'_> {
         broken.unwrap_or(Finding::Held(runs.len() as u64))
     }
 
-    /// Whether the bound has passed at the end, since a time and since all was mended.
+    /// Returns whether the run ends at least one bound after both `since` and the start of the
+    /// liveness phase.
     fn is_overdue(&self, since: Micros) -> bool {
         self.healed().is_some_and(|healed| since.max(healed) + self.bound <= self.plan.end())
     }
 
-    /// When the liveness phase began.
+    /// Returns the start time of the liveness phase.
     fn healed(&self) -> Option<Micros> {
         let heals = |e: &&Entry| matches!(e.what, What::Heals { .. });
         self.journal.entries.iter().rev().find(heals).map(|e| e.at)
     }
 
-    /// Nodes that were up and ran at the end, and since when without a break.
+    /// Returns, for each node that is running at the end, the time since which it has run without
+    /// interruption.
     fn up_at_end(&self) -> Vec<Option<Micros>> {
         let mut up = vec![None; self.plan.nodes.len()];
         for (_, entry) in self.entries() {
@@ -153,14 +151,14 @@ impl Case<'_> {
         up
     }
 
-    /// Whether what one node knows must have reached all others by the end: words that were
-    /// forgotten are found by comparisons alone, and of those there must have been enough.
+    /// Returns whether every update must have reached all nodes by the end. Dropped gossip is
+    /// repaired only by anti-entropy, which needs enough rounds.
     fn spreads(&self) -> bool {
         let tuning = &self.plan.tuning;
         tuning.gossip_forgotten <= 0.0 || self.plan.heal >= ROUNDS * tuning.compare_every
     }
 
-    /// Nodes that have been up, with all links mended, for the bound.
+    /// Returns the nodes that have been up, with all links healed, for at least the bound.
     fn settled(&self) -> BTreeSet<u32> {
         let Some(healed) = self.healed() else { return BTreeSet::new() };
         let long = |since: &Option<Micros>| {
@@ -171,15 +169,16 @@ impl Case<'_> {
     }
 }
 
-/// Rounds of comparisons after which what one node knows has reached all: with each node comparing
-/// itself with a random other one, those who lack it more than halve in a round (Demers et al.:
-/// "Epidemic algorithms for replicated database maintenance", PODC 1987); of nine nodes some may
-/// be down, and are asked in vain.
+/// Number of anti-entropy rounds after which an update has reached all nodes.
+///
+/// When each node syncs with a random peer, the number of nodes that lack an update more than
+/// halves per round (Demers et al., "Epidemic algorithms for replicated database maintenance", PODC
+/// 1987). The value allows for some of nine nodes being down.
 const ROUNDS: Micros = 6;
 
 macro_rules! catalogue {
     ($($module:ident),+ $(,)?) => {
-        /// All of them.
+        /// All invariants.
         pub const CATALOGUE: &[Invariant] = &[$($module::INVARIANT),+];
     };
 }
@@ -219,7 +218,7 @@ catalogue![
     serves_again,
 ];
 
-/// What should happen in some run, or the runs say nothing of it.
+/// Coverage goals: situations that some run should reach for the results to be meaningful.
 pub const SOMETIMES: [(&str, &str); 18] = [
     ("leader-changed", "another node began to lead"),
     ("split-vote", "an election ended without a leader"),
@@ -241,24 +240,25 @@ pub const SOMETIMES: [(&str, &str); 18] = [
     ("run-taken-over", "two nodes acted for one run of a playbook"),
 ];
 
-/// Invariants of which real processes show enough, seen from outside.
+/// Invariants that can be checked by observing real processes from outside.
 const FROM_OUTSIDE: &[&str] =
     &["R1", "R2", "R3", "R6", "R7", "C3", "C4", "E4", "O2", "M1", "M3", "A1", "A2", "X1", "X2"];
 
-/// Invariants that are about what lies on disks: of processes, and of nodes in one process.
+/// Invariants about disk contents, which the virtual world does not model.
 const OF_DISKS: &[&str] = &["E4", "R4"];
 
-/// Invariants of what the virtual world has nothing of: doors, bytes of logs, models, playbooks.
+/// Invariants about other features that the virtual world lacks: listeners, log bytes, models and
+/// playbooks.
 const OF_REAL_PARTS: &[&str] = &["R7", "M3", "A1", "A2", "P1", "P2", "P3"];
 
-/// Invariants of nodes in one process. What bundles a cluster agrees on says nothing of the models
-/// there: all nodes have the same from their start.
+/// Invariants checked in the in-process world. Those about active bundles are excluded, because all
+/// nodes there use one fixed bundle regardless of the control log.
 const OF_NODES: &[&str] = &[
     "R1", "R2", "R3", "R4", "R6", "C3", "C4", "C5", "E1", "E2", "E3", "E4", "D1", "D2", "D3", "T1",
     "O1", "O2", "M3", "A1", "A2", "P1", "P2", "P3", "X1", "X2",
 ];
 
-/// Goals that nodes in one process can reach.
+/// Goals that the in-process world can reach.
 const GOALS_OF_NODES: &[&str] = &[
     "leader-changed",
     "split-vote",
@@ -271,13 +271,13 @@ const GOALS_OF_NODES: &[&str] = &[
     "run-taken-over",
 ];
 
-/// Goals of playbooks, which the virtual world has none of.
+/// Playbook goals, which the virtual world cannot reach.
 const GOALS_OF_RESPONSES: &[&str] = &["outcome-unknown", "run-taken-over"];
 
-/// Goals that are seen from outside.
+/// Goals that can be observed from outside a process.
 const GOALS_FROM_OUTSIDE: &[&str] = &["leader-changed", "split-vote", "disk-error-ended-node"];
 
-/// Whether an invariant is judged in a world.
+/// Returns whether an invariant is checked in `world`.
 pub fn is_judged(id: &str, world: World) -> bool {
     match world {
         World::Processes => FROM_OUTSIDE.contains(&id),
@@ -286,7 +286,7 @@ pub fn is_judged(id: &str, world: World) -> bool {
     }
 }
 
-/// Whether a goal can be seen in a world.
+/// Returns whether a goal can be observed in `world`.
 pub fn is_seen(goal: &str, world: World) -> bool {
     match world {
         World::Processes => GOALS_FROM_OUTSIDE.contains(&goal),
@@ -296,7 +296,7 @@ pub fn is_seen(goal: &str, world: World) -> bool {
     }
 }
 
-/// The finding of each invariant.
+/// Checks all invariants and returns their results by ID.
 pub fn check(plan: &Plan, journal: &Journal, said: &Invariants) -> Vec<(&'static str, Finding)> {
     let one = |invariant: &Invariant| {
         let bound = said.bound(invariant.id, invariant.bound.unwrap_or_default());

@@ -1,5 +1,7 @@
-//! What happened in a run, as the harness saw it. Invariants read this, and never what the product
-//! says of itself. Entries are the same in every world, and name nodes and clients by their place.
+//! The history of a run as observed by the harness.
+//!
+//! Invariants read only this journal, never the product's reports about itself. The entry format is
+//! the same in every world, and identifies nodes and clients by index.
 
 mod judged;
 mod responded;
@@ -12,364 +14,313 @@ use regions::clock::Stamp;
 use serde::Serialize;
 use threat::ThreatId;
 
-/// What a client asked for.
+/// A client operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Operation {
-    /// A value for a key of the control log.
+    /// Writes a control log key.
     Write {
-        /// The key.
         key: u32,
-        /// The value, which no other write has.
+        /// A value that is unique to this write.
         value: u64,
     },
-    /// The value of a key, not older than any command that was acknowledged before.
+    /// Reads a key. The result must reflect every previously acknowledged command.
     Read {
-        /// The key.
         key: u32,
     },
-    /// Another bundle in the place of the active one, if the epoch is as expected.
+    /// Replaces the active bundle if the epoch is as expected.
     Activate,
-    /// Verdicts for the events of a source up to an offset.
+    /// Ingests a range of a source's events.
     Judge {
-        /// The source.
         source: u32,
         /// The offset before the first event.
         start: u64,
         /// The offset after the last event.
         end: u64,
     },
-    /// A word of an analyst on a threat.
+    /// Updates the triage state of a finding.
     Handle {
-        /// The threat.
         threat: ThreatId,
-        /// Whether it says that the threat is closed.
+        /// Whether the update closes the finding.
         closes: bool,
     },
 }
 
-/// How it ended.
+/// The result of a client operation.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Done {
-    /// Done, at an index of the log.
+    /// Completed at a log index.
     At {
-        /// The index.
         index: u64,
-        /// What was read.
+        /// The value, for a read.
         value: Option<u64>,
     },
-    /// Verdicts are as durable as was asked.
+    /// The verdicts have the requested durability.
     Judged,
-    /// Written under this stamp, and on the node's disk.
+    /// The triage update is durable on the node.
     Handled {
-        /// The stamp.
         stamp: Stamp,
-        /// Whether it was the latest word of the threat right after.
+        /// Whether the update was the finding's latest immediately after the write.
         stands: bool,
         /// The node that wrote it.
         node: usize,
     },
-    /// Refused, for a reason that a client can do something about.
+    /// Refused for a reason that the client can act on.
     Refused,
-    /// Certainly not done.
+    /// Definitely not performed.
     Failed,
-    /// Nobody knows.
+    /// May or may not have been performed.
     Unknown,
 }
 
-/// One thing that happened.
+/// An observed event.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum What {
-    /// A fault begins, by its place in the plan, with the nodes that it hits.
+    /// A fault started. Faults are identified by their index in the plan.
     FaultBegins {
-        /// Which.
         fault: usize,
-        /// Whom; empty when it hits links.
+        /// The affected nodes. Empty for link faults.
         nodes: Vec<usize>,
     },
-    /// It is over.
+    /// A fault ended.
     FaultEnds {
-        /// Which.
         fault: usize,
     },
-    /// A fault could not be applied, since nobody was what it wants to hit, or nobody felt it.
+    /// A fault had no matching target, or no effect.
     FaultMissed {
-        /// Which.
         fault: usize,
     },
-    /// The liveness phase begins; these nodes are healthy.
+    /// The liveness phase started with these healthy nodes.
     Heals {
-        /// Which.
         core: Vec<usize>,
     },
-    /// At healing: beats until enough voters that fell silent before believe each other again.
+    /// Recorded at healing: the number of heartbeats until enough previously silent voters trust
+    /// each other again.
     Owed(u32),
-    /// A node is up.
+    /// A node started.
     Up,
-    /// A node is down.
+    /// A node terminated.
     Down,
-    /// A node stands still.
+    /// A node was suspended.
     Paused,
-    /// It goes on.
+    /// A node resumed.
     Resumed,
-    /// A node lost its disk and is another one from now on.
+    /// A node lost its disk and has a new identity.
     Reborn,
-    /// A node removed a closed threat for good, with the last word on it that it knew.
+    /// A node garbage-collected a closed finding whose latest triage update had this stamp.
     Collected(ThreatId, Stamp),
-    /// A stranger knocked at a node's door.
+    /// An unauthenticated peer sent a request to a node.
     Knocked {
-        /// With what.
+        /// The kind of invalid credential.
         way: &'static str,
-        /// Whether it was answered.
+        /// Whether the node served the request.
         entered: bool,
     },
-    /// A damaged log was acknowledged to its end.
+    /// A corrupted log was fully acknowledged.
     Damaged {
-        /// Its records.
+        /// Total number of records.
         records: u64,
-        /// Of these whole.
+        /// Number of intact records.
         whole: u64,
-        /// Judged.
+        /// Number of records scored.
         judged: u64,
-        /// Set aside.
+        /// Number of records quarantined.
         aside: u64,
     },
-    /// A region uses models that take everything for an attack, of this version.
+    /// A region started using this bundle version, which flags every event as an attack.
     BadModels(u64),
-    /// They were taken back.
+    /// The bad bundle was rolled back.
     BadModelsGone(u64),
-    /// A node shows another certificate from now on.
+    /// A node rotated its certificate.
     CertificateChanged {
-        /// The last index that any node had applied then, as far as was seen.
+        /// The highest index that any node was known to have applied at the time.
         applied: u64,
     },
-    /// A node began to lead this term.
+    /// A node became the leader of a term.
     Leads {
-        /// The term.
         term: u64,
     },
-    /// A node applied an entry.
+    /// A node applied a log entry.
     Applied {
-        /// Its index.
         index: u64,
-        /// Follows from this entry and all before it.
+        /// Hash chain over this entry and all earlier ones.
         chain: u64,
     },
-    /// A node took over a state instead of entries.
+    /// A node installed a snapshot.
     Installed {
-        /// Its last index.
         index: u64,
-        /// As in [`What::Applied`].
+        /// See [`JournalEvent::Applied`].
         chain: u64,
     },
-    /// A key was written, at the index of the log; told once, by whoever applied it first.
+    /// A key was written. Recorded once, when the entry is first applied.
     Set {
-        /// The index.
         index: u64,
-        /// The key.
         key: u32,
-        /// The value.
         value: u64,
     },
-    /// A region uses this bundle from an index on; told once.
+    /// A region's active bundle changed. Recorded once.
     Uses {
-        /// The region.
         region: usize,
-        /// The bundle.
         version: u64,
         /// The epoch of the last activation.
         epoch: u64,
     },
-    /// A command was given this epoch: an assignment, an activation or a rollback; told once.
+    /// An assignment, activation or rollback received an epoch. Recorded once.
     Epoch {
-        /// The epoch.
         epoch: u64,
     },
-    /// A workload has another owner; told once.
+    /// A workload's owner changed. Recorded once.
     Assigned {
-        /// The workload.
         workload: u32,
-        /// The owner, by place.
+        /// The owner's node index.
         owner: Option<usize>,
-        /// Its epoch.
         epoch: u64,
     },
-    /// A node may act for workloads now, so many.
+    /// The number of workloads for which a node holds a valid lease changed.
     Acts {
-        /// How many.
         workloads: u32,
     },
-    /// A client asks.
+    /// A client started an operation.
     Asked {
-        /// The operation.
         op: u64,
-        /// What.
         ask: Operation,
     },
-    /// And is answered.
+    /// A client's operation completed.
     Answered {
-        /// The operation.
         op: u64,
-        /// How.
         done: Done,
     },
-    /// A node began an effect in the world, right after it saw that it may.
+    /// A node started an external effect immediately after checking its lease.
     Effect {
-        /// For which workload.
         workload: u32,
-        /// Under which epoch.
         epoch: u64,
     },
-    /// A receiver that knows epochs heard of an effect.
+    /// An effect reached a receiver that enforces fencing tokens.
     Received {
-        /// For which workload.
         workload: u32,
-        /// Under which epoch.
         epoch: u64,
-        /// Whether it let it through.
+        /// Whether the receiver accepted the epoch.
         accepted: bool,
     },
-    /// A node judged an event.
+    /// A node scored an event.
     Verdict(Judged),
-    /// A node's admission, as the harness counts: offered, accepted, shed.
+    /// A node's admission control totals, as counted by the harness.
     Admitted {
-        /// Events offered.
         offered: u64,
-        /// Of these accepted.
         accepted: u64,
-        /// And shed.
         shed: u64,
-        /// The product's own count of the same.
+        /// The product's own offered, accepted and shed counts.
         counted: (u64, u64, u64),
-        /// Batches that admission holds room for, and those that are in hand.
+        /// The number of batches with reserved capacity, and the number actually in flight.
         rooms: (u64, u64),
     },
-    /// The fullest that a queue was, and its limit.
+    /// A queue's high-water mark and limit.
     Queue {
-        /// Which.
         name: &'static str,
-        /// The most that was in it.
         most: u64,
-        /// Its limit.
         limit: u64,
     },
     /// An actor failed.
     ActorDown {
-        /// Its place in the tree.
+        /// The actor's path in the supervision tree.
         path: &'static str,
     },
-    /// What an actor said before it ended came after its end.
+    /// A reply from an actor arrived after the actor had exited.
     FormerAnswer {
-        /// Whether a verdict rests on it.
+        /// Whether a verdict used the reply.
         used: bool,
     },
-    /// It is up again.
+    /// A failed actor restarted.
     ActorUp {
-        /// Its place in the tree.
+        /// The actor's path in the supervision tree.
         path: &'static str,
     },
-    /// What a node knows of threats: one digest of all, below this floor nothing.
+    /// A digest of a node's findings, with its GC floor and finding count.
     Knows {
-        /// The digest.
         digest: u64,
-        /// The floor.
         floor: Option<i64>,
-        /// How many.
         threats: u64,
     },
-    /// At the end: the latest word of a threat at a node.
+    /// Final state: a finding's latest triage stamp on a node.
     Word {
-        /// The threat.
         threat: ThreatId,
-        /// The latest stamp.
         stamp: Stamp,
     },
-    /// At the end: how many verdicts of a source a node counts for a host's threats of one kind.
+    /// Final state: a node's verdict count for one source and one kind of finding on a host.
     Counted {
-        /// The host, unless it is an account's threat.
+        /// The host, or `None` for a finding about an account.
         host: Option<u32>,
-        /// Whether a rule knows it.
+        /// Whether the finding comes from a rule match.
         known_bad: bool,
-        /// The source.
         source: u32,
-        /// How many.
         verdicts: u64,
     },
-    /// At the end: what a node's log led to.
+    /// Final state: a node's control log state machine.
     State {
         /// The last applied index.
         index: u64,
-        /// Digest of all of the state.
+        /// Digest of the whole state.
         digest: u64,
     },
-    /// At the end: in what a node's supervision tree differs from the declared one.
+    /// Final state: a difference between a node's supervision tree and the declared one.
     TreeDiffers(String),
-    /// At the end: so many promises of consensus were looked up on the disks when they were made.
+    /// Final state: the number of Raft durability promises verified against the disks.
     Promised(u64),
-    /// A node's ledger at the end: verdicts of a source and workload up to here.
+    /// Final state: the end of a node's ledger for one source and workload.
     Ledger {
-        /// The workload.
         workload: u32,
-        /// The source.
         source: u32,
         /// Offset after the last event.
         end: u64,
     },
-    /// At the end: verdicts on a node's disk, of the events of a source between two offsets.
+    /// Final state: a range of a source's verdicts stored on a node's disk.
     Kept {
-        /// The workload.
         workload: u32,
-        /// The source.
         source: u32,
         /// The offset before the first event.
         start: u64,
         /// The offset after the last event.
         end: u64,
-        /// How many of the events between are of the workload.
+        /// Number of events in the range that belong to the workload.
         events: u64,
     },
-    /// Something happened to the run of a playbook, by its number.
+    /// An event in the playbook run with this number.
     Response(u64, Responded),
-    /// Why the run says nothing, where that is known while it runs.
+    /// A reason why the run is inconclusive, detected while it was running.
     Doubt(String),
-    /// One of the things that should happen in some run did.
+    /// A coverage goal was reached.
     Sometimes(&'static str),
-    /// A rule was broken that is checked where it happens.
+    /// An inline check found a violation.
     Broken {
-        /// Of which invariant.
         invariant: &'static str,
-        /// What happened.
         what: String,
     },
 }
 
-/// An entry of the journal.
+/// A journal entry.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Entry {
-    /// When.
     pub at: Micros,
-    /// The node or client, if it is one's.
+    /// The index of the node or client concerned, if any.
     pub who: Option<u32>,
-    /// What.
     pub what: What,
 }
 
-/// All of a run, in order.
+/// The ordered history of a run.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Journal {
-    /// Its entries.
     pub entries: Vec<Entry>,
 }
 
 impl Journal {
-    /// An empty one with room for a usual run: it is large, and growing moves all of it.
+    /// Creates an empty journal sized for a typical run, because reallocating it is expensive.
     pub fn with_room() -> Self {
         Self { entries: Vec::with_capacity(1 << 15) }
     }
 
-    /// Notes something.
+    /// Appends an entry.
     pub fn note(&mut self, at: Micros, who: impl Into<Option<usize>>, what: What) {
         self.entries.push(Entry { at, who: who.into().map(|w| w as u32), what });
     }

@@ -1,4 +1,4 @@
-//! What detectors of simulated clusters have learnt, and models that went wrong.
+//! Model bundles for simulated clusters: a trained one and a deliberately broken one.
 
 use crate::ingest;
 use detection::bundle::Bundle;
@@ -8,13 +8,14 @@ use learning::{CLASS_MIN_ROWS, Sample, Settings};
 use std::sync::{Arc, OnceLock};
 use threat::SourceId;
 
-/// Logins that detectors learn from: ten times what a class needs before it gets models.
+/// Number of training logins: ten times the minimum that an event class needs to get models.
 const LOGINS: u64 = 10 * CLASS_MIN_ROWS as u64;
 
-/// Models of what clients send when all goes well: the same for all nodes and runs of a process.
+/// Returns a bundle trained on benign client traffic. It is trained once per process and shared by
+/// all nodes and runs.
 ///
 /// # Errors
-/// When nothing can be learnt from that.
+/// Fails if training fails.
 pub fn learnt() -> Result<Arc<Bundle>, String> {
     static LEARNT: OnceLock<Result<Arc<Bundle>, String>> = OnceLock::new();
     LEARNT.get_or_init(learn).clone()
@@ -38,11 +39,11 @@ fn learn() -> Result<Arc<Bundle>, String> {
     bundle.map(Arc::new).map_err(|error| format!("nothing was learnt: {error}"))
 }
 
-/// The same models under a calibration by which no benign event ever had a score as low as theirs:
-/// they take everything for an attack, and pass each test of their bytes.
+/// Returns an encoded copy of `bundle` that passes all integrity checks but flags every event as an
+/// attack, because it is calibrated on impossibly low benign scores.
 ///
 /// # Errors
-/// Why there is no such bundle.
+/// Fails if the bundle cannot be built.
 pub fn broken(bundle: &Bundle) -> Result<Vec<u8>, String> {
     let low: Vec<f32> = (0..100u8).map(|n| f32::from(n) - 1e6).collect();
     let mut classes = bundle.classes.clone();

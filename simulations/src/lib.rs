@@ -1,5 +1,12 @@
-//! Chaos experiments: faults, workloads, worlds that run
-//! them and invariants that judge what happened.
+//! Chaos testing for Watchfire clusters.
+//!
+//! An [`experiment`] describes a topology, workloads and faults. A seed expands it into a [`plan`],
+//! which runs in one of three worlds: the virtual [`world`], [`in_process`], or real processes.
+//! Every world writes the same [`journal`], and the [`invariants`] check it afterwards. Failing
+//! plans can be minimized with [`shrink`] and rendered with [`report`].
+//!
+//! The code under test lives in the other crates; this one only drives and observes it. Start
+//! reading at [`experiment`] and [`run`].
 
 mod agreed;
 pub mod campaign;

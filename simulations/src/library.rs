@@ -1,6 +1,6 @@
-//! Experiments that come with the program: to run as they are, or to start one's own from.
+//! The built-in experiments, which can be run as they are or used as templates.
 
-/// Name and text of each, as in `simulations/experiments/`.
+/// The name and TOML text of each file in `simulations/experiments/`.
 pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("broken-models", include_str!("../experiments/broken-models.toml")),
     ("clock-step", include_str!("../experiments/clock-step.toml")),
@@ -33,7 +33,7 @@ pub const EXPERIMENTS: &[(&str, &str)] = &[
     ("strangers", include_str!("../experiments/strangers.toml")),
 ];
 
-/// The text of the experiment of a name.
+/// Returns the text of the built-in experiment `name`.
 pub fn named(name: &str) -> Option<&'static str> {
     EXPERIMENTS.iter().find(|(known, _)| *known == name).map(|(_, text)| *text)
 }

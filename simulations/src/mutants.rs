@@ -1,4 +1,4 @@
-//! Planted bugs: each has to be found within the seeds of its class.
+//! Mutation testing: each injected bug must be caught within the seed budget of its class.
 
 use crate::campaign;
 use crate::experiment::{Experiment, Seeds};
@@ -10,27 +10,26 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use threat::lock;
 use threat::mutants::Mutant;
 
-/// Whether this program has planted bugs.
+/// Whether this build includes the injected bugs.
 pub const COMPILED: bool = threat::mutants::COMPILED;
 
-/// Makes the bug of a plan live for this thread, or none.
+/// Enables the plan's mutant on this thread, or disables all mutants if the plan has none.
 pub(crate) fn plant(plan: &Plan) {
     let named = |m: &&Mutant| plan.mutant.as_deref() == Some(m.name());
     threat::mutants::live(Mutant::ALL.iter().find(named).copied());
 }
 
-/// How one was found.
+/// The result of searching for a mutant.
 #[derive(Debug)]
 pub struct Caught {
-    /// The bug.
     pub mutant: Mutant,
-    /// The first run that failed, and how many seeds were run until then; none if all passed.
+    /// The lowest failing seed and its run, or `None` if no seed failed.
     pub by: Option<(u64, Box<Run>)>,
-    /// Seeds that were run.
+    /// Number of seeds run.
     pub seeds: u64,
 }
 
-/// Runs seeds of an experiment with a bug live until one fails, at most so many.
+/// Runs up to `max_seeds` seeds with `mutant` enabled, stopping at the first failure.
 pub fn hunt(experiment: &Experiment, mutant: Mutant, most: u64, threads: usize) -> Caught {
     let stop = AtomicBool::new(false);
     let found: Mutex<Option<Box<Run>>> = Mutex::new(None);

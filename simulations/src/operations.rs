@@ -1,5 +1,5 @@
-//! What clients ask for, the same in every world: it follows from the seed. And what an operator
-//! does about a node whose disk is lost.
+//! Seed-derived client operations shared by all worlds, and the operator's procedure for removing a
+//! node that lost its disk.
 
 use crate::agreed::KEY;
 use crate::plan::{Plan, PlannedWorkload};
@@ -10,26 +10,26 @@ use regions::threats::{Said, Status};
 use std::time::Duration;
 use threat::{Classification, Text};
 
-/// How long the removal of a member may take: others have to take over what it owns.
+/// Timeout for removing a member, which includes handing over its workloads.
 const REMOVAL_TIME: Duration = Duration::from_secs(15);
 
-/// How often it is asked for, half a second apart: another change of members may be under way for
-/// as long as it takes to elect a leader and hear from a majority.
+/// Number of removal attempts, half a second apart. Another membership change can block a removal
+/// for as long as it takes to elect a leader and reach a quorum.
 const REMOVALS: u32 = 30;
 
-/// A client's request of a number, the same however often it is sent.
+/// Builds a client's `number`-th request. Its identity is stable, so retries are idempotent.
 pub fn request(client: usize, number: u32, command: Command) -> Request {
     let name = Client { opened: 0, nonce: 1_000 + client as u64 };
     Request { client: name, sequence: number.into(), command }
 }
 
-/// The command that writes a value for a key.
+/// Builds the command that writes `value` to `key`.
 pub fn write(key: u32, value: u64) -> Command {
     let name = format!("{KEY}{key}").into();
     Command::SetFlag { name, value: Some(value.to_string().into()) }
 }
 
-/// The next step of a bundle, as the log of a node has them.
+/// Picks the next bundle rollout command, based on one node's view of the log.
 pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command> {
     let bundles = log.bundles();
     let expected_epoch = bundles.epoch();
@@ -54,7 +54,7 @@ pub fn bundle_step(plan: &Plan, log: &ControlLog, drawn: u64) -> Option<Command>
     Some(Command::ShadowBundle { version, evidence: evidence() })
 }
 
-/// A number below `keys`, the first ones more often by Zipf's law.
+/// Maps `unit` in `[0, 1)` to a Zipf-distributed key index.
 pub fn skewed(unit: f64, planned: &PlannedWorkload) -> u32 {
     let keys = f64::from(planned.keys);
     let s = planned.zipf;
@@ -68,7 +68,7 @@ pub fn skewed(unit: f64, planned: &PlannedWorkload) -> u32 {
     (at.max(0.0) as u32).min(planned.keys - 1)
 }
 
-/// What an analyst says of a threat.
+/// Derives a triage update from a random number.
 pub fn said(drawn: u64) -> Said {
     let mut said = Said::default();
     match drawn >> 4 & 7 {
@@ -83,10 +83,10 @@ pub fn said(drawn: u64) -> Said {
     said
 }
 
-/// Takes a member away that will never come back as who it was.
+/// Removes a member that will never return under its old identity.
 ///
 /// # Errors
-/// Why it is still one.
+/// Returns the last failure if all attempts fail.
 pub async fn remove(fabric: &Fabric, addresses: &[String], name: &str) -> Result<(), String> {
     let mut why = String::new();
     for _ in 0..REMOVALS {
@@ -94,7 +94,7 @@ pub async fn remove(fabric: &Fabric, addresses: &[String], name: &str) -> Result
             .await
         {
             Ok(ControlResponse::Done) => return Ok(()),
-            // A try before this one did it.
+            // An earlier attempt succeeded.
             Ok(ControlResponse::Refused(reason)) if reason.contains("no member") => return Ok(()),
             Ok(other) => why = format!("{other:?}"),
             Err(error) => why = error.to_string(),

@@ -1,10 +1,9 @@
-//! A plan: everything that happens in one run, worked out from an experiment and a seed.
+//! Plans: the complete description of one run, derived from an experiment and a seed.
 //!
-//! Nothing in a run draws from one common stream of random numbers. What a client does next, how
-//! long a message takes and whom a fault hits are hashes of the seed and of what they concern
-//! (the n-th message of a link, the n-th operation of a client), so that a plan with one fault
-//! fewer is the same run without it: that is what makes shrinking and comparing with a run without
-//! faults possible.
+//! A run has no shared random number stream. Each client operation, message latency and fault
+//! target is a hash of the seed and its own coordinates, such as the n-th message on a link.
+//! Removing a fault from a plan therefore leaves the rest of the run unchanged, which makes
+//! shrinking and fault-free control runs possible.
 
 mod expand;
 mod swarm;
@@ -17,158 +16,152 @@ use crate::experiment::{Core, Direction, Mix, Moment, Shape, Target, WorkloadKin
 use serde::{Deserialize, Serialize};
 use threat::entropy::mix64;
 
-/// Microseconds of virtual time since the start of a run.
+/// Microseconds of simulation time since the start of a run.
 pub type Micros = u64;
 
-/// A second.
 pub const SECOND: Micros = 1_000_000;
 
-/// A millisecond.
 pub const MILLI: Micros = 1_000;
 
-/// One node.
+/// A node in a plan.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PlannedNode {
-    /// Its name.
     pub name: String,
-    /// Its region, by place in [`Plan::regions`].
+    /// Index into [`Plan::regions`].
     pub region: usize,
-    /// Whether it votes in consensus.
+    /// Whether the node is a Raft voter.
     pub voter: bool,
 }
 
-/// The way from one region to another.
+/// A directed link between two regions.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedLink {
-    /// Time of one way.
+    /// One-way latency.
     pub delay: Micros,
-    /// More than that, at most.
+    /// Maximum additional latency.
     pub jitter: Micros,
-    /// Share of messages that get lost, 0 to 1.
+    /// Packet loss probability, from 0 to 1.
     pub loss: f64,
 }
 
-/// One kind of work.
+/// A client workload in a plan.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedWorkload {
-    /// Which.
     pub kind: WorkloadKind,
-    /// Time between two operations of one client.
+    /// Interval between the operations of one client.
     pub every: Micros,
-    /// Who does them.
     pub clients: u32,
-    /// Events of a batch.
+    /// Events per batch.
     pub batch: u32,
-    /// Hosts, threats or keys.
+    /// Number of distinct hosts, findings or keys.
     pub keys: u32,
-    /// Skew.
+    /// Zipf exponent of the key distribution.
     pub zipf: f64,
-    /// What the operations are.
     pub mix: Mix,
-    /// If there, only these operations are done: client and number.
+    /// If set, restricts the workload to these `(client, operation number)` pairs.
     pub only: Option<Vec<(u32, u32)>>,
 }
 
-/// When a fault begins.
+/// The start condition of a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum When {
-    /// At a time.
+    /// At a fixed time.
     At(Micros),
-    /// So long after the fault at this place began.
+    /// This long after the start of the fault with this index.
     After(usize, Micros),
-    /// So long after something happened, the first so many times.
+    /// This long after a trigger event, for up to this many occurrences.
     On(Moment, Micros, u32),
 }
 
-/// Which links a fault is about.
+/// The links that a fault applies to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Scope {
-    /// Those between sides, given as nodes by place.
+    /// The links between these groups of node indices.
     Sides(Vec<Vec<usize>>),
-    /// Those that a shape cuts.
+    /// The links that a partition shape cuts.
     Shape(Shape, Option<Target>),
-    /// Those of the target, or all.
+    /// The target's links, or all links if there is no target.
     Of(Option<Target>),
 }
 
-/// What a fault does.
+/// The effect of a fault.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Action {
-    /// Nothing passes.
+    /// Drops all traffic.
     Partition(Scope, Direction),
-    /// Nothing passes in every second period.
+    /// Drops all traffic in every other period.
     Flap(Scope, Direction, Micros),
-    /// Messages take longer.
+    /// Adds latency.
     Delay(Scope, Micros),
-    /// This share is lost.
+    /// Drops this fraction of messages.
     Loss(Scope, f64),
-    /// This share arrives twice.
+    /// Duplicates this fraction of messages.
     Duplicate(Scope, f64),
-    /// This share is overtaken by later ones.
+    /// Reorders this fraction of messages.
     Reorder(Scope, f64),
-    /// Thousands of bits that pass in a second.
+    /// Limits bandwidth to this many kbit/s.
     Bandwidth(Scope, u64),
-    /// Messages wait until it ends.
+    /// Holds messages until the fault ends.
     Clog(Scope),
-    /// Connections break.
+    /// Resets connections.
     Reset(Scope),
-    /// Connections go silent.
+    /// Silently drops connections.
     HalfOpen(Scope),
-    /// Processes end and start again after the time.
+    /// Kills processes and restarts them after the delay.
     Kill(Target, Option<Micros>),
-    /// Processes stop.
+    /// Suspends processes.
     Pause(Target),
-    /// Power is cut, and there again after the time.
+    /// Cuts the power and restores it after the delay.
     PowerCut(Target, Option<Micros>),
-    /// Syncs take longer.
+    /// Adds latency to each fsync.
     DiskSlow(Target, Micros),
-    /// The next sync fails; the node ends and starts again after the time.
+    /// Fails the next fsync. The node exits and restarts after the delay.
     DiskError(Target, Option<Micros>),
-    /// No room is left on the disk; the node ends and starts again when there is some.
+    /// Fills the disk. The node exits and restarts once there is space again.
     DiskFull(Target),
-    /// Bits of it turn while the node is down, for so long.
+    /// Flips bits on the disk while the node is down for the given time.
     DiskRot(Target, Option<Micros>),
-    /// The disk is gone; the node comes back with an empty one after the time.
+    /// Discards the disk. The node restarts with an empty one after the delay.
     DiskLost(Target, Option<Micros>),
-    /// The wall clock jumps.
+    /// Steps the wall clock by this many microseconds.
     ClockStep(Target, i64),
-    /// Clocks run this much too fast, in parts of a million.
+    /// Makes clocks run fast by this many parts per million.
     ClockDrift(Target, f64),
-    /// This share of the actors fails.
+    /// Kills this fraction of the actors.
     ActorKill(Target, f64),
-    /// This share of the actors stops answering.
+    /// Hangs this fraction of the actors.
     ActorHang(Target, f64),
-    /// Clients send so many times more.
+    /// Multiplies the client request rate.
     Burst(f64),
-    /// Damaged logs are sent.
+    /// Sends corrupted logs.
     BadInput,
-    /// A region is to use models that take everything for an attack.
+    /// Deploys models to a region that flag every event as an attack.
     BrokenModel(Target),
-    /// The region is emptied.
+    /// Drains a region.
     Drain(Target),
-    /// Strangers knock at doors.
+    /// Sends requests from unauthenticated peers.
     Strangers(Target),
-    /// Certificates are changed.
+    /// Rotates certificates.
     NewCertificates(Target),
-    /// This share arrives with a wrong bit.
+    /// Flips a bit in this fraction of messages.
     Corrupt(Scope, f64),
-    /// Each node gets this share of one core.
+    /// Limits each node to this fraction of one CPU core.
     CpuLimit(Target, f64),
-    /// Each node gets so many MiB of memory.
+    /// Limits each node to this many MiB of memory.
     MemoryLimit(Target, u64),
-    /// Nodes end and come back after the time as the newer program.
+    /// Stops nodes and restarts them with the newer binary after the delay.
     Upgrade(Target, Option<Micros>),
-    /// A second process is started beside a node.
+    /// Starts a second process on a running node's data.
     DoubleStart(Target),
-    /// Nodes come back though they were removed.
+    /// Restarts nodes after they were removed from the cluster.
     Zombie(Target),
 }
 
 impl Action {
-    /// The links that it is about, and which way, if it is about any.
+    /// Returns the scope and direction of a link fault, or `None` for other faults.
     pub const fn links(&self) -> Option<(&Scope, Direction)> {
         match self {
             Self::Partition(scope, way) | Self::Flap(scope, way, _) => Some((scope, *way)),
@@ -186,42 +179,39 @@ impl Action {
     }
 }
 
-/// One fault.
+/// A fault in a plan.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct PlannedFault {
-    /// Names it.
     pub id: String,
-    /// When it begins.
     pub when: When,
-    /// How long it lasts; 0 for what is over at once.
+    /// Duration, or 0 for an instantaneous fault.
     pub lasts: Micros,
-    /// What it does.
     pub action: Action,
 }
 
-/// What is drawn about the insides of nodes, so that limits and thresholds are met as often as what
-/// lies between them.
+/// Node-internal parameters. They are randomized so that runs hit limits and thresholds as often as
+/// the common case.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Tuning {
-    /// Time between heartbeats of consensus, the least and the greatest time to an election.
+    /// Raft heartbeat interval, minimum election timeout and maximum election timeout.
     pub consensus: (Micros, Micros, Micros),
-    /// Entries of the log after which it is cut and a snapshot made.
+    /// Number of log entries after which a snapshot is taken and the log truncated.
     pub snapshot_entries: u64,
-    /// Entries of one message at most.
+    /// Maximum entries per append message.
     pub append_entries: usize,
-    /// Time of one sync of a disk, the least and the greatest.
+    /// Minimum and maximum fsync latency.
     pub sync: (Micros, Micros),
-    /// Records of one gossip message at most.
+    /// Maximum records per gossip message.
     pub told_records: usize,
-    /// Share of gossip that is forgotten by its sender, 0 to 1.
+    /// Fraction of gossip that the sender drops, from 0 to 1.
     pub gossip_forgotten: f64,
-    /// How long closed threats are kept.
+    /// Retention period of closed findings.
     pub retention: Micros,
-    /// Least time between two comparisons with a node drawn by lot; the greatest is twice as long.
+    /// Minimum interval between anti-entropy rounds with a random peer. The maximum is twice this.
     pub compare_every: Micros,
-    /// Batches that a node's detection takes at once.
+    /// Number of batches that a node's detection pipeline admits at once.
     pub room: usize,
-    /// Share of answers that get lost on the way to a client, 0 to 1: it asks again.
+    /// Fraction of responses lost on the way to a client, from 0 to 1. The client then retries.
     #[serde(default)]
     pub answers_lost: f64,
 }
@@ -243,46 +233,39 @@ impl Default for Tuning {
     }
 }
 
-/// Everything that happens in one run.
+/// The complete description of one run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Plan {
     /// The experiment's name.
     pub experiment: String,
-    /// The seed.
     pub seed: u64,
-    /// Where it runs.
     #[serde(default = "Plan::usual", skip_serializing_if = "Plan::is_usual")]
     pub world: World,
-    /// When the safety phase ends and the liveness phase begins.
+    /// Length of the safety phase.
     pub duration: Micros,
-    /// How long that takes.
+    /// Length of the liveness phase that follows.
     pub heal: Micros,
-    /// Who is mended for it.
+    /// The nodes that are healed for the liveness phase.
     pub core: Core,
-    /// Regions.
     pub regions: Vec<String>,
-    /// Nodes.
     pub nodes: Vec<PlannedNode>,
-    /// Links from region to region.
+    /// Links, indexed by source region and then destination region.
     pub links: Vec<Vec<PlannedLink>>,
-    /// What clients do.
     pub workloads: Vec<PlannedWorkload>,
-    /// What breaks.
     pub faults: Vec<PlannedFault>,
-    /// What is drawn about the insides of nodes.
     pub tuning: Tuning,
-    /// The planted bug that is live, by name; for programs that have them.
+    /// Name of the injected bug to enable, in builds that include mutants.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mutant: Option<String>,
 }
 
 impl Plan {
-    /// Whether clients do work of this kind.
+    /// Returns whether the plan has a workload of this kind.
     pub fn has(&self, kind: WorkloadKind) -> bool {
         self.workloads.iter().any(|work| work.kind == kind)
     }
 
-    /// The workload of a client, by the places of both.
+    /// Maps a global client index to the index of its workload.
     pub fn workload_of(&self, client: usize) -> Option<usize> {
         let mut before = 0;
         self.workloads.iter().position(|work| {
@@ -300,24 +283,24 @@ impl Plan {
         matches!(world, World::Virtual)
     }
 
-    /// When the run is over.
+    /// Returns the end time of the run.
     pub const fn end(&self) -> Micros {
         self.duration + self.heal
     }
 
-    /// The same without faults, for comparison.
+    /// Returns the same plan without faults, as a control run.
     #[must_use]
     pub fn control(&self) -> Self {
         Self { faults: Vec::new(), ..self.clone() }
     }
 
-    /// A number that follows from the seed and from what it is for.
+    /// Returns a pseudo-random number derived from the seed, a stream ID and two coordinates.
     pub fn draw(&self, what: u64, a: u64, b: u64) -> u64 {
         mix64(mix64(mix64(self.seed ^ mix64(what)) ^ a) ^ b)
     }
 }
 
-/// A number as a share of one, 0 included.
+/// Maps a random number to `[0, 1)`.
 pub fn unit(number: u64) -> f64 {
     (number >> 11) as f64 * (1.0 / (1u64 << 53) as f64)
 }

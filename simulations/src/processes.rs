@@ -1,13 +1,12 @@
-//! The world of processes: real nodes, each in a network namespace of its own, with real TLS and
-//! real files. Packets between them are carried by an emulator in this process, which delays,
-//! loses, repeats, holds and cuts as faults say.
+//! The process world: real nodes with real TLS and real files, each in its own network namespace.
+//! An emulator in this process forwards their packets, and delays, drops, duplicates or holds them
+//! as the faults require.
 //!
-//! The same plan does not give the same run here: processors, disks and timers have a will of their
-//! own. What each packet would meet, and what clients do, follows from the seed all the same.
+//! Runs are not deterministic here, because CPU scheduling, disks and timers are real. The fate of
+//! the n-th packet on a link and the clients' operations still derive from the seed.
 //!
-//! Nothing that is made has a name beyond this process but folders and groups of processes:
-//! namespaces, devices and mounts go with their threads and children, and children are killed when
-//! this process ends, whatever ends it.
+//! Only directories and cgroups can outlive this process. Namespaces, devices and mounts disappear
+//! with their threads and child processes, and the children are killed however this process exits.
 
 mod asker;
 mod bad_disks;
@@ -43,52 +42,49 @@ use std::path::PathBuf;
 use std::sync::atomic::AtomicBool;
 use std::time::{Duration, Instant};
 
-/// Why a run came to nothing.
+/// An error that prevented a run from completing.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// The host does not let it.
+    /// The host lacks a required capability or resource.
     #[error(
         "{what} cannot be had: {error}. `watchfire simulate probe` tells what this host can do"
     )]
     Host {
-        /// What.
         what: &'static str,
-        /// Why not.
         error: std::io::Error,
     },
-    /// A file of the cluster.
+    /// A cluster file could not be read or written.
     #[error(transparent)]
     Config(#[from] admin::adapters::cluster_files::Error),
     #[error(transparent)]
     Files(#[from] host::files::Error),
-    /// A certificate.
+    /// A certificate could not be issued or read.
     #[error("a certificate cannot be made or read: {0}")]
     Certificate(String),
-    /// A node ended before all were ready.
+    /// A node exited before the cluster was ready.
     #[error("{name} ended before the run began: {said}")]
     Ended {
-        /// Which.
         name: String,
-        /// What it said last.
+        /// The last line of the node's log.
         said: String,
     },
-    /// The cluster did not come up.
+    /// The cluster did not become ready in time.
     #[error(
         "the cluster did not come up: {ready} of {count} nodes are ready, {acting} workloads have \
          an owner that acts. With --keep the nodes' logs stay"
     )]
     NotReady {
-        /// Nodes that are.
+        /// Number of ready nodes.
         ready: usize,
-        /// Of so many.
+        /// Total number of nodes.
         count: usize,
-        /// Workloads with an owner that acts.
+        /// Number of workloads with an active owner.
         acting: usize,
     },
-    /// Somebody wants it to end.
+    /// The user interrupted the run.
     #[error("interrupted: all that was started has ended")]
     Interrupted,
-    /// A thread has ended that should not.
+    /// A harness thread exited unexpectedly.
     #[error("a thread of the harness has ended")]
     Gone,
 }
@@ -103,64 +99,63 @@ impl Error {
     }
 }
 
-/// How a run stands.
+/// A progress report for a running experiment.
 #[derive(Debug)]
 pub struct Progress<'a> {
-    /// The seed.
     pub seed: u64,
-    /// Which part of the run it is.
+    /// The current phase of the run.
     pub phase: &'static str,
-    /// Microseconds since its start.
+    /// Microseconds since the start of the run.
     pub now: Micros,
-    /// When it ends.
+    /// End time of the run.
     pub end: Micros,
-    /// Faults that last now.
+    /// IDs of the active faults.
     pub faults: Vec<&'a str>,
-    /// The most memory that a node has had, in bytes.
+    /// Peak memory of any node, in bytes.
     pub memory: u64,
 }
 
-/// How to run.
+/// Options for a run in the process world.
 pub struct Options<'a> {
-    /// The program that every node is.
+    /// The node binary.
     pub executable: PathBuf,
-    /// The one that nodes are before they are upgraded, if there is one.
+    /// The binary that nodes run until they are upgraded, if any.
     pub older: Option<PathBuf>,
-    /// Whether the folder of the run stays: configurations, states, logs.
+    /// Whether to keep the run's directory, with its configuration, state and logs.
     pub keep: bool,
-    /// Set to end early.
+    /// Set to abort the run.
     pub stop: &'a AtomicBool,
-    /// Hears how it stands, twice a second.
+    /// Called with a progress report twice a second.
     pub told: &'a dyn Fn(&Progress<'_>),
 }
 
-/// What came of a run.
+/// The result of a run in the process world.
 #[derive(Debug)]
 pub struct Ran {
-    /// What happened. Its events are the packets that arrived, and it has no trace: a plan does
-    /// not give the same run twice.
+    /// The outcome. Its step count is the number of delivered packets. It has no trace hash,
+    /// because runs are not deterministic.
     pub outcome: Outcome,
-    /// From nothing to processes that run.
+    /// Time until all processes were started.
     pub set_up: Duration,
-    /// From there until all were members and every workload had an owner.
+    /// Further time until all nodes were members and every workload had an owner.
     pub ready: Duration,
-    /// From the last word of a node until nothing was left.
+    /// Time taken to remove the cluster.
     pub tear_down: Duration,
-    /// What was kept.
+    /// The run's directory, if it was kept.
     pub folder: Option<PathBuf>,
 }
 
-/// Runs a plan with real nodes.
+/// Runs a plan on real node processes.
 ///
 /// # Errors
-/// [`Error`], when it could not be run. A fault that the host cannot apply is none: the journal
-/// says so, and the run says nothing.
+/// Returns [`Error`] if the run could not be carried out. A fault that the host cannot apply is not
+/// an error: it is recorded in the journal and makes the run inconclusive.
 pub fn run(plan: &Plan, options: &Options<'_>) -> Result<Ran, Error> {
     let means = means::Means::of(plan, options.older.is_some());
     let since = Instant::now();
     if plan.faults.iter().any(|fault| matches!(fault.action, Action::BrokenModel(_))) {
-        // Learning takes a second or two, in which the harness would do nothing else. Whoever needs
-        // it tells why it did not work.
+        // Train up front, because it would block the harness for a second or two. Errors are
+        // reported where the bundle is used.
         let _learnt = crate::learnt::learnt();
     }
     let program = options.older.as_ref().unwrap_or(&options.executable);

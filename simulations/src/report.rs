@@ -1,4 +1,4 @@
-//! What is written of a run: JSON that can be replayed, and a page for people.
+//! Run reports: replayable JSON and an HTML page.
 
 pub mod html;
 mod timeline;
@@ -11,103 +11,92 @@ use crate::run::{Run, Tally, Verdict};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
-/// The format of [`File`].
+/// The format version of [`RunReport`].
 pub const FORMAT: u32 = 1;
 
-/// Entries of the journal before a violation that are shown.
+/// Number of journal entries shown before a violation.
 pub const SHOWN: usize = 200;
 
-/// A run as a file: the plan gives all of it again.
+/// The JSON report of a run. Its plan is sufficient to replay the run.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct File {
-    /// [`FORMAT`].
+    /// Always [`FORMAT_VERSION`].
     pub format: u32,
-    /// Of the program that ran it.
+    /// Version of the program that produced the report.
     pub version: String,
-    /// The seed.
     pub seed: u64,
-    /// What it says.
     pub verdict: Verdict,
-    /// Why it says nothing, if it does.
+    /// The reasons why the run is inconclusive, if any.
     pub doubts: Vec<String>,
-    /// Follows from every event that was delivered, in hex.
+    /// A hash of all delivered events, in hex.
     pub trace_hash: String,
-    /// Events that were delivered.
+    /// Number of delivered events.
     pub events: u64,
-    /// What was to happen.
     pub plan: Plan,
-    /// The experiment, as a file has it.
     pub experiment: Experiment,
-    /// Operations.
     pub operations: Tally,
-    /// What each invariant's checker found.
+    /// The result of each invariant.
     pub invariants: Vec<Found>,
-    /// Goals that were reached.
+    /// The coverage goals reached.
     pub sometimes: Vec<String>,
-    /// Measures, in microseconds or percent.
+    /// Metrics, in microseconds or percent.
     pub measures: BTreeMap<String, f64>,
-    /// The same of the run of this seed without faults, if there was one.
+    /// The results of the same seed without faults, if it was run.
     pub control: Option<Control>,
-    /// For each fault: when it began, and the time until every workload had an owner that acts.
+    /// The recovery time after each fault.
     pub recovery: Vec<Recovery>,
-    /// Whoever was up, led, acted and broke, and what came right before a violation.
+    /// Lifecycle, leadership, ownership and fault events, and the entries just before a violation.
     pub timeline: Vec<Line>,
 }
 
-/// What a checker found.
+/// The result of one invariant in a report.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Found {
-    /// The invariant.
     pub id: String,
-    /// What it says.
+    /// The property that must hold.
     pub says: String,
-    /// Whether it held.
     pub held: bool,
-    /// Whether nothing of it can be seen in this world, so that it neither held nor did not.
+    /// Whether the invariant is unobservable in this world, so that it neither held nor failed.
     #[serde(default)]
     pub not_judged: bool,
-    /// In how many cases it held.
+    /// Number of cases in which it held.
     pub checked: u64,
-    /// When it did not.
+    /// Time of the violation.
     pub at: Option<Micros>,
-    /// What happened then.
+    /// Description of the violation.
     pub what: Option<String>,
-    /// Places in the journal that show it, with what is there.
+    /// The journal entries that show the violation.
     pub evidence: Vec<Line>,
 }
 
-/// The run without faults.
+/// The results of the fault-free control run.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Control {
-    /// Operations.
     pub operations: Tally,
-    /// Measures.
     pub measures: BTreeMap<String, f64>,
-    /// What it says.
     pub verdict: Verdict,
 }
 
-/// What a fault cost.
+/// The recovery time after a fault.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Recovery {
-    /// Which.
+    /// The fault's ID.
     pub fault: String,
-    /// When it began.
+    /// The fault's start time.
     pub at: Micros,
-    /// How long fewer workloads than all could be acted for, from then on; none if all could be.
+    /// Time from the fault's start until every workload had an active owner again. `None` if
+    /// ownership was never disturbed or never recovered.
     pub disturbed_ms: Option<u64>,
 }
 
-/// An entry of the journal.
+/// A journal entry in a report.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct Line {
-    /// Its place.
+    /// Index in the journal.
     pub place: usize,
-    /// When.
     pub at: Micros,
-    /// Who: a node's name, or `client-N`.
+    /// A node's name, or `client-N`.
     pub who: Option<String>,
-    /// What.
     pub what: serde_json::Value,
 }
 
@@ -116,7 +105,7 @@ fn line(plan: &Plan, place: usize, entry: &Entry) -> Line {
     Line { place, at: entry.at, who: entry.who.map(|who| name(plan, who)), what }
 }
 
-/// What somebody is called.
+/// Returns the display name of a node or client index.
 pub fn name(plan: &Plan, who: u32) -> String {
     let nodes = plan.nodes.len() as u32;
     match plan.nodes.get(who as usize) {
@@ -125,7 +114,7 @@ pub fn name(plan: &Plan, who: u32) -> String {
     }
 }
 
-/// A run as a file. `control` is the same seed without faults.
+/// Builds the report of a run. `control` is the run of the same seed without faults.
 pub fn file(run: &Run, experiment: &Experiment, control: Option<&Run>) -> File {
     let plan = &run.plan;
     let measures = |run: &Run| run.measures.iter().map(|(k, v)| ((*k).into(), *v)).collect();
@@ -178,7 +167,7 @@ fn found(run: &Run, id: &str, finding: &Finding) -> Found {
     }
 }
 
-/// The entries that make the picture, and those right before a violation.
+/// Returns the entries shown in the timeline, and those just before the first violation.
 fn lines(run: &Run) -> Vec<Line> {
     let first = run.broken().and_then(|(_, finding)| match finding {
         Finding::Broken { at, .. } => Some(*at),
@@ -209,7 +198,7 @@ fn lines(run: &Run) -> Vec<Line> {
     kept.map(|(place, entry)| line(&run.plan, place, entry)).collect()
 }
 
-/// For how long after each fault fewer workloads than all had an owner that acts.
+/// Computes the time after each fault until every workload had an active owner again.
 fn recovery(run: &Run) -> Vec<Recovery> {
     let acting = timeline::acting(run);
     let all = regions::spread::WORKLOADS;

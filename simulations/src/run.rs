@@ -1,4 +1,4 @@
-//! One run of a plan: what happened, and what that says.
+//! Runs one plan and evaluates the result.
 
 use crate::experiment::{Bounds, Experiment, Mode, WorkloadKind, World as Place};
 use crate::in_process;
@@ -10,57 +10,53 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 
-/// What a run, or many, say of an experiment.
+/// The outcome of a run or a campaign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// All that must hold did.
+    /// All invariants held.
     Pass,
-    /// Nothing can be said: a fault could not be applied, the steady state was none, or what should
-    /// have happened did not.
+    /// The run proves nothing: a fault could not be applied, the steady state did not hold, or a
+    /// coverage goal was missed.
     Inconclusive,
-    /// Something did not hold.
+    /// An invariant was violated.
     Fail,
 }
 
-/// Operations by how they ended.
+/// Operation counts by result.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Tally {
-    /// Done.
     pub ok: u64,
     /// Refused with a reason.
     pub refused: u64,
-    /// Certainly not done.
+    /// Definitely not performed.
     pub failed: u64,
-    /// Nobody knows.
+    /// May or may not have been performed.
     pub unknown: u64,
 }
 
-/// A run that is over.
+/// A finished and evaluated run.
 #[derive(Clone, Debug)]
 pub struct Run {
-    /// What was to happen.
     pub plan: Plan,
-    /// What happened.
     pub journal: Journal,
-    /// Follows from every event that was delivered.
+    /// A hash of all delivered events.
     pub trace: u64,
-    /// Events that were delivered.
+    /// Number of delivered events.
     pub steps: u64,
-    /// What each invariant's checker found.
+    /// The result of each invariant, by ID.
     pub findings: Vec<(&'static str, Finding)>,
-    /// Goals that were reached.
+    /// The coverage goals reached.
     pub sometimes: BTreeSet<&'static str>,
-    /// Why it says nothing, if it does.
+    /// The reasons why the run is inconclusive, if any.
     pub doubts: Vec<String>,
-    /// Operations.
     pub tally: Tally,
-    /// Measures of the whole run, in microseconds or percent.
+    /// Metrics over the whole run, in microseconds or percent.
     pub measures: BTreeMap<&'static str, f64>,
 }
 
 impl Run {
-    /// Runs a plan and looks at what happened. A panic of the code under test is a finding.
+    /// Runs a plan and evaluates it. A panic in the code under test violates X1.
     pub fn of(plan: &Plan, experiment: &Experiment) -> Self {
         let ran = catch_unwind(AssertUnwindSafe(|| match plan.world {
             Place::InProcess => in_process::run(plan).unwrap_or_else(|why| Outcome {
@@ -78,7 +74,7 @@ impl Run {
         Self::judge(plan, experiment, outcome)
     }
 
-    /// Looks at what happened.
+    /// Checks the invariants against an outcome.
     pub fn judge(plan: &Plan, experiment: &Experiment, outcome: Outcome) -> Self {
         let Outcome { journal, trace, steps, skipped } = outcome;
         let findings = invariants::check(plan, &journal, &experiment.invariants);
@@ -92,7 +88,6 @@ impl Run {
         Self { plan, journal, trace, steps, findings, sometimes, doubts, tally, measures }
     }
 
-    /// What it says.
     pub fn verdict(&self) -> Verdict {
         if self.broken().is_some() {
             Verdict::Fail
@@ -103,7 +98,7 @@ impl Run {
         }
     }
 
-    /// The invariant that was broken first.
+    /// Returns the earliest invariant violation.
     pub fn broken(&self) -> Option<(&'static str, &Finding)> {
         let broken = self.findings.iter().filter_map(|(id, finding)| match finding {
             Finding::Broken { at, .. } => Some((*at, *id, finding)),
@@ -119,7 +114,7 @@ fn words(panic: &(dyn std::any::Any + Send)) -> String {
     text.unwrap_or_else(|| "without words".into())
 }
 
-/// Goals that were reached: those that the world told of, and those that follow from the rest.
+/// Returns the coverage goals reached, whether recorded directly or derived from other entries.
 fn goals(journal: &Journal) -> BTreeSet<&'static str> {
     let mut goals = BTreeSet::new();
     let (mut leader, mut terms) = (None, 0);
@@ -146,7 +141,7 @@ fn goals(journal: &Journal) -> BTreeSet<&'static str> {
     goals
 }
 
-/// Why the run says nothing.
+/// Returns the reasons why the run is inconclusive.
 fn doubts(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String> {
     let mut doubts = Vec::new();
     if plan.has(WorkloadKind::Responses) && plan.world != Place::InProcess {
@@ -161,7 +156,7 @@ fn doubts(plan: &Plan, journal: &Journal, experiment: &Experiment) -> Vec<String
                 first = first.min(entry.at);
             }
             What::Doubt(what) => doubts.push(what.clone()),
-            // What a swarm draws by lot may find nobody; what the file names must be applied.
+            // A random fault may miss, but a fault listed in the file must be applied.
             What::FaultMissed { fault } if *fault < experiment.faults.len() => {
                 let missed = &plan.faults[*fault];
                 let starved = matches!(missed.action, Action::CpuLimit(..));
@@ -215,14 +210,14 @@ fn tally(journal: &Journal) -> Tally {
     tally
 }
 
-/// A measure of what happened up to a time.
+/// Computes the metric `name` over the journal up to `until`.
 pub fn measure(journal: &Journal, name: &str, until: Micros) -> f64 {
     let entries = || journal.entries.iter().take_while(|e| e.at <= until);
     match name {
         "verdict_gap_max" => {
             let mut last = None;
             let mut gap = 0;
-            // Where no verdict is seen, what is acknowledged has one.
+            // In worlds where verdicts are not observable, use acknowledgements instead.
             let seen = journal.entries.iter().any(|e| matches!(e.what, What::Verdict(_)));
             let verdict = |what: &What| match what {
                 What::Verdict(_) => true,

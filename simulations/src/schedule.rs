@@ -1,5 +1,5 @@
-//! Which faults begin and end when, in every world. A [`Stage`] performs what is due, and says
-//! whether it could.
+//! Fault scheduling, shared by all worlds. The schedule decides when faults start and end, and a
+//! [`FaultInjector`] applies them.
 
 use crate::experiment::{Moment, Target};
 use crate::journal::What;
@@ -7,52 +7,51 @@ use crate::plan::{Action, Micros, Plan, PlannedFault, SECOND, When};
 use crate::whom::Whom;
 use std::collections::{BTreeMap, BTreeSet};
 
-/// What is due of a fault, by its place in the plan.
+/// A scheduled change to the fault with this plan index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Due {
-    /// It begins.
     Begins(usize),
-    /// It ends.
     Ends(usize),
-    /// Its links are whole from now on, or no more.
+    /// The flapping links come up (`true`) or go down (`false`).
     Flaps(usize, bool),
 }
 
-/// What faults do to one direction of one link. A world leaves out what it has not: bits, say.
+/// The combined faults on one direction of a link. Each world ignores the fields that it does not
+/// model.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Trouble {
     pub cut: bool,
     pub clogged: bool,
     pub extra: Micros,
     pub loss: f64,
-    /// Share that arrives twice.
+    /// Fraction of messages duplicated.
     pub twice: f64,
-    /// Share that arrives with a wrong bit.
+    /// Fraction of messages with a flipped bit.
     pub wrong: f64,
-    /// Share that is overtaken by later ones.
+    /// Fraction of messages reordered.
     pub overtaken: f64,
-    /// Thousands of bits that pass in a second, if there is a limit.
+    /// Bandwidth limit in kbit/s, if any.
     pub kbit: Option<u64>,
 }
 
-/// The faults of a plan, as far as they went.
+/// The progress of a plan's faults.
 #[derive(Debug, Default)]
 pub struct Schedule {
     faults: Vec<PlannedFault>,
-    /// Faults that last, and whom they hit: nobody, where links or clients are meant.
+    /// The active faults and their nodes. Link and load faults have no nodes.
     lasting: BTreeMap<usize, Vec<usize>>,
-    /// Pairs of nodes whose links they hit.
+    /// The directed node pairs of each active link fault.
     links: BTreeMap<usize, Vec<(usize, usize)>>,
-    /// Flapping links that are whole now.
+    /// Flapping faults whose links are currently up.
     whole: BTreeSet<usize>,
-    /// How often each fault that waits for a moment has begun, and whom it waited for last.
+    /// For each triggered fault: the number of activations, and the node that last triggered it.
     begun: BTreeMap<usize, (u32, usize)>,
-    /// The liveness phase: no fault begins any more.
+    /// Set in the liveness phase, when no more faults start.
     pub healing: bool,
 }
 
 impl Schedule {
-    /// Before the first moment, and what is due at which time.
+    /// Returns the initial schedule and the start times of the faults that have a fixed time.
     pub fn new(plan: &Plan) -> (Self, Vec<(Micros, Due)>) {
         let faults = plan.faults.clone();
         let at_time = |(at, fault): (usize, &PlannedFault)| match fault.when {
@@ -63,17 +62,17 @@ impl Schedule {
         (Self { faults, ..Self::default() }, first)
     }
 
-    /// The faults that last now, with the nodes that they hit.
+    /// Returns the active faults and their nodes.
     pub fn lasting(&self) -> impl Iterator<Item = (usize, &Action, &[usize])> {
         self.lasting.iter().map(|(at, nodes)| (*at, &self.faults[*at].action, &nodes[..]))
     }
 
-    /// Whom a fault hit that lasts still.
+    /// Returns the nodes of a fault, if it is active.
     pub fn hit(&self, at: usize) -> Option<&[usize]> {
         self.lasting.get(&at).map(|nodes| &nodes[..])
     }
 
-    /// What all faults that last do to links.
+    /// Returns the combined effect of all active faults on each link.
     pub fn troubles(&self) -> BTreeMap<(usize, usize), Trouble> {
         let mut all: BTreeMap<(usize, usize), Trouble> = BTreeMap::new();
         for (at, pairs) in self.links.iter().filter(|(at, _)| !self.whole.contains(at)) {
@@ -84,7 +83,7 @@ impl Schedule {
         all
     }
 
-    /// Something happened to a node that faults may wait for; what is due after which time.
+    /// Handles a trigger event on `node`. Returns the changes to schedule, with their delays.
     fn moment(&mut self, moment: Moment, node: usize) -> Vec<(Micros, Due)> {
         let mut next = Vec::new();
         for (at, fault) in self.faults.iter().enumerate() {
@@ -92,21 +91,22 @@ impl Schedule {
             let begun = self.begun.get(&at).map_or(0, |(begun, _)| *begun);
             if on == moment && begun < times {
                 self.begun.insert(at, (begun + 1, node));
-                // Never within the step that led to it, which must be whole.
+                // Never start within the triggering step, which must complete atomically.
                 next.push((plus.max(1), Due::Begins(at)));
             }
         }
         next
     }
 
-    /// A fault began that hit these; what is due after which time.
+    /// Marks a fault as started on `nodes`. Returns the changes to schedule, with their delays.
     fn begins(&mut self, at: usize, nodes: &[usize]) -> Vec<(Micros, Due)> {
         let (fault, mut next) = (&self.faults[at], Vec::new());
         if let Action::Flap(.., period) = fault.action {
             next.push((period, Due::Flaps(at, true)));
         }
         if fault.lasts > 0 {
-            // One that waits for a moment may begin again before it ended: it ends for all of them.
+            // A triggered fault may start again while active. The first end then applies to all its
+            // nodes.
             let hit = self.lasting.entry(at).or_default();
             hit.extend(nodes);
             hit.sort_unstable();
@@ -129,7 +129,7 @@ impl Schedule {
         self.lasting.remove(&at)
     }
 
-    /// A flapping link changes, if its fault lasts; when it does again.
+    /// Toggles a flapping link if its fault is still active. Returns the next toggle.
     fn flaps(&mut self, at: usize, whole: bool) -> Option<(Micros, Due)> {
         let Action::Flap(.., period) = self.faults[at].action else { return None };
         self.links.get(&at)?;
@@ -141,12 +141,12 @@ impl Schedule {
         Some((period, Due::Flaps(at, !whole)))
     }
 
-    /// Nothing begins any more, and the core gets healthy; which faults end for that.
+    /// Enters the liveness phase. Returns the faults that must end for `core` to be healthy.
     fn heals(&mut self, core: &[usize]) -> Vec<usize> {
         self.healing = true;
         let ends = |(at, action, nodes): (usize, &Action, &[usize])| {
-            // One that gets too little to keep up, or that nobody listens to, would be taken for
-            // one that is healthy.
+            // These always end, because a starved node or a zombie would be mistaken for a healthy
+            // one.
             let ends = matches!(action, Action::CpuLimit(..) | Action::Zombie(_));
             let concerns = nodes.is_empty() || nodes.iter().any(|node| core.contains(node));
             (ends || concerns).then_some(at)
@@ -173,40 +173,39 @@ impl Trouble {
     }
 }
 
-/// A world in which faults happen.
+/// A world in which faults can be injected.
 pub trait Stage: Whom {
-    /// Why it cannot go on.
+    /// An error that aborts the run.
     type Error;
 
-    /// Its faults.
     fn schedule(&mut self) -> &mut Schedule;
 
-    /// Time since the run began.
+    /// Returns the time since the start of the run.
     fn now(&self) -> Micros;
 
-    /// Has something happen after a time.
+    /// Schedules `due` after a delay of `time`.
     fn later(&mut self, time: Micros, due: Due);
 
-    /// Writes down what became of a fault.
+    /// Records a fault event in the journal.
     fn note_fault(&mut self, what: What);
 
-    /// Whether a node is there to be hit.
+    /// Returns whether a node is running.
     fn is_up(&self, node: usize) -> bool;
 
-    /// Does what a fault does; whom it hit, or nothing when there was nobody or this world cannot
-    /// do it.
+    /// Injects a fault. Returns the affected nodes, or `None` if there is no target or this world
+    /// does not support the fault.
     fn perform(&mut self, at: usize) -> Result<Option<Vec<usize>>, Self::Error>;
 
-    /// A fault that hit these nodes is over.
+    /// Reverts a fault on `nodes`.
     fn take_back(&mut self, at: usize, nodes: &[usize]) -> Result<(), Self::Error>;
 
-    /// Has links be as [`Schedule::troubles`] says.
+    /// Applies [`Schedule::link_faults`] to the network.
     fn set_links(&mut self);
 
-    /// Has machines be as the faults say that last, where a world has any.
+    /// Applies the active faults to the machines, in worlds that model them.
     fn set_machines(&mut self) {}
 
-    /// Does what is due.
+    /// Handles a scheduled change.
     fn fault(&mut self, due: Due) -> Result<(), Self::Error> {
         match due {
             Due::Begins(_) if self.schedule().healing => {}
@@ -237,7 +236,7 @@ pub trait Stage: Whom {
         Ok(())
     }
 
-    /// Something happened to a node that faults may wait for.
+    /// Starts the faults that are triggered by `trigger` on `node`.
     fn moment(&mut self, moment: Moment, node: usize) {
         if self.now() >= SECOND && !self.schedule().healing {
             let next = self.schedule().moment(moment, node);
@@ -245,13 +244,13 @@ pub trait Stage: Whom {
         }
     }
 
-    /// The liveness phase begins: links are whole, and no fault keeps the core from its work.
+    /// Enters the liveness phase: ends all link faults and all faults that affect `core`.
     fn end_faults(&mut self, core: &[usize]) -> Result<(), Self::Error> {
         let ending = self.schedule().heals(core);
         ending.into_iter().try_for_each(|fault| self.fault(Due::Ends(fault)))
     }
 
-    /// Nodes that a fault is to hit, of those that are up.
+    /// Returns the running nodes that match a fault's target, or `None` if there are none.
     fn up(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
         let subject = self.schedule().begun.get(&at).map(|(_, subject)| *subject);
         let mut nodes = self.targets(at, target, subject);
@@ -259,14 +258,14 @@ pub trait Stage: Whom {
         (!nodes.is_empty()).then_some(nodes)
     }
 
-    /// The pairs of nodes whose links a fault is about.
+    /// Returns the directed node pairs that a link fault applies to.
     fn pairs(&mut self, at: usize) -> Vec<(usize, usize)> {
         let subject = self.schedule().begun.get(&at).map(|(_, subject)| *subject);
         let links = self.plan().faults[at].action.links();
         links.map_or_else(Vec::new, |(scope, way)| self.links(at, scope, way, subject))
     }
 
-    /// Hits links for as long as the fault lasts.
+    /// Applies a link fault until it ends.
     fn hit_links(&mut self, at: usize) -> Option<Vec<usize>> {
         let pairs = self.pairs(at);
         if pairs.is_empty() {

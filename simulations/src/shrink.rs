@@ -1,9 +1,9 @@
-//! The smallest plan that still breaks the same invariant (Zeller, Hildebrandt: "Simplifying and
-//! isolating failure-inducing input", TSE 2002: ddmin), first over faults, then over workloads and
-//! operations, then over how long it all takes.
+//! Minimizes a failing plan while preserving the violated invariant.
 //!
-//! That works since nothing in a run draws from a common stream: a plan with less in it is the same
-//! run without that.
+//! The search applies ddmin (Zeller and Hildebrandt, "Simplifying and isolating failure-inducing
+//! input", TSE 2002) to faults, workloads and operations, and then shortens durations. This works
+//! because a run has no shared random number stream: removing one part of a plan leaves the rest
+//! unchanged.
 
 use crate::experiment::{Experiment, Reports};
 use crate::invariants::CATALOGUE;
@@ -11,24 +11,24 @@ use crate::journal::What;
 use crate::plan::{Micros, Plan, PlannedFault, SECOND, Tuning, When, written};
 use crate::run::Run;
 
-/// What shrinking came to.
+/// The result of shrinking.
 #[derive(Debug)]
 pub struct Shrunk {
-    /// The plan.
+    /// The minimized plan.
     pub plan: Plan,
-    /// The invariant that it breaks.
+    /// The ID of the violated invariant.
     pub invariant: &'static str,
-    /// Runs that it took.
+    /// Number of runs that the search took.
     pub runs: u64,
-    /// Operations that are left.
+    /// Number of remaining client operations.
     pub operations: usize,
 }
 
 impl Shrunk {
-    /// The text of an experiment that does what the plan does: what a failure is kept as.
+    /// Returns an experiment file that reproduces the failure, for use as a regression test.
     ///
     /// # Errors
-    /// What of the plan no file can say.
+    /// Fails if part of the plan cannot be expressed in an experiment file.
     pub fn regression(&self, of: &Experiment) -> Result<String, String> {
         let says = CATALOGUE.iter().find(|i| i.id == self.invariant).map_or("", |i| i.says);
         let file = written(&self.plan, of)?;
@@ -46,7 +46,7 @@ struct Search<'a> {
 }
 
 impl Search<'_> {
-    /// Takes the plan if it breaks the same invariant.
+    /// Runs `plan` and adopts it if it violates the same invariant.
     fn takes(&mut self, plan: Plan) -> bool {
         if self.runs >= self.most {
             return false;
@@ -60,8 +60,8 @@ impl Search<'_> {
         same
     }
 
-    /// Leaves out as many of `count` things as it can; `without` makes the plan that has only
-    /// those that are kept.
+    /// Removes as many of `count` items as possible. `with_only` builds the plan that contains just
+    /// the given items.
     fn leave_out(&mut self, count: usize, without: impl Fn(&Plan, &[usize]) -> Plan) {
         let from = self.best.clone();
         let mut kept: Vec<usize> = (0..count).collect();
@@ -89,7 +89,8 @@ impl Search<'_> {
     }
 }
 
-/// Shrinks a plan that breaks an invariant, in at most so many runs; nothing when it breaks none.
+/// Shrinks a failing plan in at most `max_runs` runs. Returns `None` if the plan violates no
+/// invariant.
 pub fn shrink(plan: &Plan, experiment: &Experiment, most: u64) -> Option<Shrunk> {
     let run = Run::of(plan, experiment);
     let (invariant, _) = run.broken()?;
@@ -110,7 +111,8 @@ pub fn shrink(plan: &Plan, experiment: &Experiment, most: u64) -> Option<Shrunk>
     Some(Shrunk { plan: best, invariant, runs, operations })
 }
 
-/// Only some faults. What begins after one that is left out begins at the time at which that would.
+/// Returns the plan with only the `retained` faults. A fault that depends on a removed one gets the
+/// equivalent fixed start time.
 fn only_faults(plan: &Plan, kept: &[usize]) -> Plan {
     let place = |old: usize| kept.iter().position(|k| *k == old);
     let fault = |at: &usize| {
@@ -154,7 +156,7 @@ fn workloads(search: &mut Search<'_>) {
     });
 }
 
-/// Operations that were really done, by workload: client and number.
+/// Minimizes the operations that clients actually performed.
 fn operations(search: &mut Search<'_>) {
     let run = Run::of(&search.best, search.experiment);
     search.runs += 1;
@@ -182,7 +184,7 @@ fn operations(search: &mut Search<'_>) {
     });
 }
 
-/// Shorter faults, and a shorter run.
+/// Shortens the faults and then the run.
 fn durations(search: &mut Search<'_>) {
     for at in 0..search.best.faults.len() {
         for _ in 0..4 {

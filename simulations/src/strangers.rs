@@ -1,5 +1,4 @@
-//! Those who are not of a cluster and want in, with what they have got instead of a certificate of
-//! it.
+//! Unauthenticated peers that try to reach a cluster with invalid credentials.
 
 use cluster::control::{ControlRequest, ask};
 use cluster::fabric::{Credentials, Error, Fabric, Identity, Transport, authority};
@@ -7,37 +6,36 @@ use std::sync::Arc;
 use std::time::{Duration, SystemTime};
 use threat::entropy::mix64;
 
-/// Time between two attempts.
+/// Interval between attempts.
 pub const EVERY: crate::plan::Micros = 500 * crate::plan::MILLI;
 
-/// The name of another cluster, of the same people.
+/// The name of another cluster of the same organization.
 pub const OTHER: &str = "elsewhere";
 
-/// How long one waits for an answer.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// How long before now a certificate was made that has expired.
+/// Time since the expired certificate expired.
 const LONG_AGO: Duration = Duration::from_secs(30 * 24 * 3_600);
 
-/// Ways to knock.
+/// The kinds of invalid credential.
 const WAYS: [&str; 4] =
     ["no-certificate", "another-authority", "another-cluster", "expired-certificate"];
 
-/// What strangers know of the cluster, and got hold of.
+/// The material from which invalid credentials are built.
 pub struct Known<'a> {
-    /// Its name.
+    /// The cluster name.
     pub cluster: &'a str,
-    /// Its authority: they have had certificates of it made that say nothing any more.
+    /// The cluster's CA, used to issue the expired certificate.
     pub authority: &'a authority::Made,
-    /// That of another cluster.
+    /// The CA of another cluster.
     pub other: &'a authority::Made,
-    /// Certificates of authorities that they believe themselves.
+    /// The CA certificates that the intruders trust.
     pub believed: &'a str,
-    /// When the authorities were founded.
+    /// Creation time of the CAs.
     pub founded: SystemTime,
 }
 
-/// All of them, each with what it shows.
+/// One client transport for each kind of invalid credential.
 pub struct Strangers {
     all: Vec<(&'static str, Arc<Fabric>)>,
     seed: u64,
@@ -45,15 +43,15 @@ pub struct Strangers {
 }
 
 impl Strangers {
-    /// Strangers that come over this net.
+    /// Creates the intruders, which connect through `net`.
     ///
     /// # Errors
-    /// When a certificate cannot be made.
+    /// Fails if a certificate cannot be issued.
     pub fn new(known: &Known<'_>, net: &Arc<dyn Transport>, seed: u64) -> Result<Self, Error> {
         let Known { cluster, authority: own, other, believed, founded: now } = *known;
         let of = |authority: &authority::Made, name: &Identity, since: SystemTime| {
             let made = authority::issue(&authority.key, name, since, authority::CERTIFICATE_LIFE)?;
-            // Whom the stranger believes does not matter: it takes any node for what it says.
+            // The intruder's trust roots are irrelevant to the test, so it accepts any node.
             Credentials::of_pem(believed, &made.certificate, &made.key)
         };
         let operator = Identity::operator(cluster, "stranger")?;
@@ -72,7 +70,7 @@ impl Strangers {
         Ok(Self { all: all.collect::<Result<_, Error>>()?, seed, attempts: 0 })
     }
 
-    /// The next one: at which of the nodes it comes, what it shows, and its way there.
+    /// Picks the next attempt: the target node, the kind of credential and the transport to use.
     pub fn next(&mut self, nodes: &[usize]) -> Option<(usize, &'static str, Arc<Fabric>)> {
         let drawn = mix64(self.seed ^ mix64(self.attempts));
         self.attempts += 1;
@@ -82,7 +80,7 @@ impl Strangers {
     }
 }
 
-/// Whether a node answers whoever knocks.
+/// Sends a status request and returns whether the node served it.
 pub async fn enters(fabric: Arc<Fabric>, address: String) -> bool {
     ask(&fabric, &address, &ControlRequest::Status { digest: false }, PATIENCE).await.is_ok()
 }

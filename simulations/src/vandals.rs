@@ -1,5 +1,5 @@
-//! Clients whose logs are damaged: lines that are no text, that break off, that are of another
-//! format or longer than a record may be. A node has to set those aside and judge the rest.
+//! Clients that send corrupted logs, with lines that are binary, truncated, oversized or in another
+//! format. A node must quarantine those and score the rest.
 
 use crate::ingest::{self, options};
 use crate::journal::What;
@@ -12,30 +12,29 @@ use threat::entropy::mix64;
 use tokio::time::timeout;
 use traffic::vandal::{Damage, Damaged, damage};
 
-/// Time between two logs.
+/// Interval between logs.
 pub const EVERY: Micros = SECOND;
 
-/// Records of a log, and the share of them that is damaged: about one of each kind.
+/// Records per log, and the corrupted fraction: about one record of each kind.
 const RECORDS: u64 = 200;
 const SHARE: f64 = 0.025;
 
-/// Purpose of drawn numbers.
+/// Random stream ID.
 const DAMAGE: u64 = 121;
 
-/// How long a log is sent for before it is given up.
 const GIVES_UP: Duration = Duration::from_secs(15);
 
-/// What happens to records. Those that are cut off may still say something.
+/// The kinds of corruption. A truncated record may still parse.
 const KINDS: [Damage; 5] =
     [Damage::Garbage, Damage::Truncated, Damage::OtherFormat, Damage::Giant, Damage::Blank];
 
-/// A damaged log, the same for the same seed.
+/// Generates a corrupted log from `seed`.
 fn log(seed: u64) -> Damaged {
     damage(seed, ingest::usual(RECORDS).as_bytes(), SHARE, &KINDS)
 }
 
-/// Sends a damaged log to one of the nodes after the other, another one for each fault and time.
-/// Says what became of it; nothing where it was not all acknowledged.
+/// Sends a corrupted log derived from the fault index and the time, trying the nodes in turn.
+/// Returns the event to record, or `None` if the log was not fully acknowledged.
 pub async fn send(
     fabric: &Fabric,
     mut nodes: Vec<String>,
@@ -80,7 +79,7 @@ mod tests {
     use super::*;
     use threat::SourceId;
 
-    /// What the invariant asks of nodes holds for the reader alone, for any seed.
+    /// The parser alone satisfies M3, for any seed.
     #[test]
     fn what_is_whole_is_read_and_the_rest_set_aside() {
         for seed in 0..64 {

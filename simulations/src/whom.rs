@@ -1,36 +1,36 @@
-//! Whom a fault hits, worked out when it begins.
+//! Resolves a fault's target to nodes and links when the fault starts.
 
 use crate::experiment::{Direction, Role, Shape, Target};
 use crate::plan::{Plan, Scope};
 use std::collections::BTreeSet;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const WHOM: u64 = 60;
 const CORE: u64 = 71;
 
-/// A world whose nodes have roles.
+/// A world whose nodes can be selected by role.
 pub trait Whom {
-    /// What is to happen.
     fn plan(&self) -> &Plan;
 
-    /// The nodes that do this now.
+    /// Returns the nodes that currently have `role`.
     fn role(&self, role: &Role) -> Vec<usize>;
 
-    /// The nodes that vote, by the plan.
+    /// Returns the nodes that the plan makes voters.
     fn voters(&self) -> Vec<usize> {
         let nodes = self.plan().nodes.iter().enumerate();
         nodes.filter(|(_, node)| node.voter).map(|(at, _)| at).collect()
     }
 
-    /// Whether a node may lose its disk, where `lost` have lost theirs: what a majority of the
-    /// voters has lost nobody can give back.
+    /// Returns whether a majority of the voters keeps its disks if `node` loses its own in addition
+    /// to `lost`. Data that a majority has lost cannot be recovered.
     fn can_spare_disk(&self, node: usize, lost: &BTreeSet<usize>) -> bool {
         let voters = self.voters();
         let whole = voters.iter().filter(|v| **v != node && !lost.contains(v)).count();
         whole > voters.len() / 2
     }
 
-    /// The nodes that a target names now; `subject` is whom a fault waited for.
+    /// Returns the nodes that currently match `target`. `subject` is the node that triggered the
+    /// fault.
     fn targets(&self, fault: usize, target: &Target, subject: Option<usize>) -> Vec<usize> {
         let plan = self.plan();
         let all = 0..plan.nodes.len();
@@ -50,7 +50,7 @@ pub trait Whom {
         }
     }
 
-    /// So many nodes by lot.
+    /// Picks `count` random nodes.
     fn drawn(&self, fault: usize, count: usize) -> Vec<usize> {
         let plan = self.plan();
         let mut all: Vec<(u64, usize)> =
@@ -61,7 +61,7 @@ pub trait Whom {
         some
     }
 
-    /// Directed pairs of nodes whose link a fault is about.
+    /// Returns the directed node pairs that a link fault applies to.
     fn links(
         &self,
         fault: usize,
@@ -100,7 +100,7 @@ pub trait Whom {
                 }
                 Shape::Bridge => {
                     let order = self.drawn(fault, all.len() / 2);
-                    // The first one reaches both halves.
+                    // The first node is the bridge and reaches both halves.
                     let Some((_, half)) = order.split_first() else { return Vec::new() };
                     let rest = all.iter().filter(|n| !order.contains(n)).copied().collect();
                     pairs(&[half.to_vec(), rest], direction)
@@ -119,8 +119,9 @@ pub trait Whom {
     }
 }
 
-/// Who is healthy in the liveness phase, by lot: a majority of each region, since fewer cannot
-/// acknowledge events, and a majority of the voters. Those that `lost` their disks vote no more.
+/// Picks the healthy core for the liveness phase: a majority of each region, since fewer nodes
+/// cannot acknowledge events, and a majority of the voters. Nodes that `lost` their disks no longer
+/// vote.
 pub fn core(plan: &Plan, lost: impl Fn(usize) -> bool) -> Vec<usize> {
     let all: Vec<usize> = (0..plan.nodes.len()).collect();
     let lot = |n: &usize| plan.draw(CORE, *n as u64, 0);
@@ -140,7 +141,7 @@ pub fn core(plan: &Plan, lost: impl Fn(usize) -> bool) -> Vec<usize> {
     core.into_iter().collect()
 }
 
-/// Directed pairs between the first side and the others.
+/// Returns the directed pairs between different sides. `direction` is relative to the first side.
 fn pairs(sides: &[Vec<usize>], direction: Direction) -> Vec<(usize, usize)> {
     let mut pairs = Vec::new();
     for (at, side) in sides.iter().enumerate() {

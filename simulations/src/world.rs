@@ -1,8 +1,11 @@
-//! The virtual world: the engine's machines for every node of a cluster in one queue of virtual
-//! time, on one thread. The same plan gives the same run, bit by bit.
+//! The virtual world: a single-threaded discrete-event simulation of the engine's state machines on
+//! every node of a cluster. A plan always produces the same run, bit for bit.
 //!
-//! Production code decides; what stands between its machines here (links, disks, clocks, clients,
-//! consensus) is the world's. [`crate::plan::Plan`] says all that happens.
+//! Production code makes the decisions. Everything between the state machines (links, disks,
+//! clocks, clients and consensus) is modelled here, driven by a [`crate::plan::Plan`].
+//!
+//! This world is frozen. New faults go into the in-process and process worlds, which run the real
+//! code.
 
 mod actors;
 mod agreed;
@@ -42,13 +45,14 @@ use regions::control_log::ControlLog;
 use std::rc::Rc;
 use threat::entropy::mix64;
 
-/// Wall time at the start of a run: any, but the same for all.
+/// Wall time at the start of a run. It is arbitrary, but the same for all runs.
 pub const START: i64 = 1_790_000_000_000_000;
 
-/// Events of one run at most for each virtual second and node; more is a storm, and ends the run.
+/// Maximum events per node and virtual second. Exceeding it counts as an event storm and ends the
+/// run.
 const STORM: u64 = 20_000;
 
-/// A run.
+/// The state of one run in the virtual world.
 pub struct World<'a> {
     plan: &'a Plan,
     now: Micros,
@@ -62,40 +66,39 @@ pub struct World<'a> {
     journal: Journal,
     faults: faults::State,
     agreed: Agreed,
-    /// The last snapshot that was read back, and what it gave.
+    /// The most recently decoded snapshot, with its encoding.
     snapshot: Option<(ControlLog, Rc<Vec<u8>>)>,
-    /// Known to all clients: threats that analysts may speak of.
+    /// Findings that analysts may triage, known to all clients.
     known: Vec<threat::ThreatId>,
     gone: collected::Gone,
-    /// The receiver of effects that knows epochs.
+    /// A receiver of effects that enforces fencing tokens.
     sink: Fences,
     tickets: u64,
     founding: Rc<ControlLog>,
-    /// Cluster ids that were given out.
+    /// Number of node IDs assigned.
     ids: u64,
     stopped: bool,
-    /// Rooms that are used again: messages of consensus, and leases that hold.
+    /// Reusable buffers for Raft messages and valid leases.
     sends: Vec<(usize, raft::Message, Micros)>,
     acting: Vec<(u32, u64)>,
-    /// How often another node than before began to act for a workload.
+    /// Number of times that a different node started acting for a workload.
     acts: u64,
 }
 
-/// What came of a run.
+/// The raw result of a run.
 #[derive(Debug, Default)]
 pub struct Outcome {
-    /// All that happened.
     pub journal: Journal,
-    /// Follows from every event that was delivered.
+    /// A hash of all delivered events.
     pub trace: u64,
-    /// Events that were delivered.
+    /// Number of delivered events.
     pub steps: u64,
-    /// What the plan asks for and the world does not do.
+    /// Parts of the plan that this world could not carry out.
     pub skipped: Vec<String>,
 }
 
 impl<'a> World<'a> {
-    /// A world before its first moment.
+    /// Creates the world at time zero.
     pub fn new(plan: &'a Plan) -> Self {
         crate::mutants::plant(plan);
         let nodes = plan.nodes.len();
@@ -136,13 +139,13 @@ impl<'a> World<'a> {
         world
     }
 
-    /// Runs to the end.
+    /// Runs the plan to its end.
     pub fn run(mut self) -> Outcome {
         self.run_until(self.plan.end());
         self.finish()
     }
 
-    /// Runs up to a time; whether there is more.
+    /// Runs up to `end`. Returns whether events remain.
     pub fn run_until(&mut self, end: Micros) -> bool {
         let most = STORM * self.nodes.len() as u64 * (self.plan.end() / crate::plan::SECOND + 1);
         while !self.stopped
@@ -181,7 +184,7 @@ impl<'a> World<'a> {
         match event {
             Event::Deliver { to, from, life, left, body } => {
                 let sender = &self.nodes[from];
-                // What was to leave after its sender had ended did not leave.
+                // A message that was due to leave after its sender terminated was never sent.
                 if sender.life != life && sender.ended <= left {
                     return;
                 }
@@ -243,13 +246,13 @@ impl<'a> World<'a> {
         }
     }
 
-    /// Does something with a node that runs.
+    /// Calls `act` on a node if it is running.
     fn with(&mut self, node: usize, act: impl FnOnce(&mut Self, &mut Running)) {
         let Some(mut run) = self.nodes[node].run.take() else { return };
         let life = self.nodes[node].life;
         run.clocks.set(self.nodes[node].local(self.now));
         act(self, &mut run);
-        // A node that was ended by what it did stays so.
+        // A node that terminated during `act` stays down.
         if self.nodes[node].life == life && !self.nodes[node].down {
             self.nodes[node].run = Some(run);
         } else {
@@ -297,16 +300,17 @@ impl<'a> World<'a> {
         }
     }
 
-    /// A timer of a node that rings after a time by the node's own clock.
+    /// Schedules a timer that fires after a delay on the node's own clock.
     fn timer(&mut self, run: &Running, after: Micros, timer: Timer) {
         let node = &self.nodes[run.me];
-        // Rounded up: it must not ring before its time.
+        // Round up, so that the timer never fires early.
         let after = (after as f64 / node.rate) as Micros + 1;
         let event = Event::Timer { node: run.me, life: node.life, timer };
         self.push(self.now + after, event);
     }
 
-    /// A timer that rings at a true time: a disk's or a detector's, not the node's.
+    /// Schedules a timer at a simulation time, unaffected by the node's clock. Used for disks and
+    /// detectors.
     fn timer_at(&mut self, run: &Running, at: Micros, timer: Timer) {
         let event = Event::Timer { node: run.me, life: self.nodes[run.me].life, timer };
         self.push(at, event);

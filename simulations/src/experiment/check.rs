@@ -1,4 +1,4 @@
-//! What has to hold: before the first fault, always, and once what broke is mended.
+//! Conditions that an experiment checks: steady-state probes, liveness bounds and coverage goals.
 
 use super::Error;
 use super::units;
@@ -8,39 +8,37 @@ use std::collections::BTreeMap;
 use std::str::FromStr;
 use std::time::Duration;
 
-/// When a probe is looked at.
+/// The period over which a probe is evaluated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Mode {
     /// Until the first fault.
     Edge,
-    /// All the time.
+    /// For the whole run.
     Continuous,
 }
 
-/// A measure with a bound: `verdict_gap_max < 2s`.
+/// A steady-state check on one metric, such as `verdict_gap_max < 2s`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Probe {
-    /// Names it in reports.
+    /// The probe's name in reports.
     pub id: String,
-    /// When.
     pub mode: Mode,
-    /// What.
     pub check: Bounds,
 }
 
-/// A measure and what it must stay under.
+/// A metric and its exclusive upper bound.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Bounds {
-    /// One of [`Bounds::MEASURES`].
+    /// One of [`Threshold::MEASURES`].
     pub measure: String,
-    /// Microseconds, or a count.
+    /// The bound, in microseconds or percent.
     pub below: f64,
 }
 
 impl Bounds {
-    /// What can be measured, with its unit.
+    /// The supported metrics and their descriptions.
     pub const MEASURES: [(&'static str, &'static str); 4] = [
         ("verdict_gap_max", "longest time without a verdict"),
         ("verdict_latency_p99", "time from sending events to their acknowledgement"),
@@ -93,29 +91,28 @@ impl<'de> Deserialize<'de> for Bounds {
     }
 }
 
-/// What has to hold before the first fault, or the run says nothing.
+/// Conditions that must hold before the first fault. Otherwise the run is inconclusive.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SteadyState {
-    /// Each of them.
     #[serde(default)]
     pub probes: Vec<Probe>,
 }
 
-/// Which invariants are checked. Those of safety are, always.
+/// Invariant settings of an experiment. Safety invariants are always checked.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Invariants {
-    /// Bounds of liveness, where they are to be others than usual.
+    /// Overrides of the default liveness bounds, by invariant ID.
     #[serde(default)]
     pub liveness: BTreeMap<String, String>,
-    /// What has to happen in at least one seed, or the runs say nothing.
+    /// Coverage goals that at least one seed must reach. Otherwise the campaign is inconclusive.
     #[serde(default)]
     pub sometimes: Vec<String>,
 }
 
 impl Invariants {
-    /// The bound of an invariant, in this experiment.
+    /// Returns this experiment's bound for invariant `id`, or `default` if it sets none.
     pub fn bound(&self, id: &str, usual: Duration) -> Duration {
         let said = self.liveness.get(id).and_then(|text| units::parse(text).ok());
         said.unwrap_or(usual)

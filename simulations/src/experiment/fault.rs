@@ -1,5 +1,7 @@
-//! Faults as a file says them. A new one is a variant of [`Kind`], its options as fields of
-//! [`FaultOptions`], and what it does in each world that can do it.
+//! Faults as written in an experiment file.
+//!
+//! To add a fault, add a [`FaultKind`] variant, add its options to [`FaultOptions`], and implement
+//! it in each world that supports it.
 
 use super::Error;
 use super::kind::Kind;
@@ -9,11 +11,10 @@ use super::units::Span;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
-/// Which way is cut.
+/// The direction in which a link is cut.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Direction {
-    /// Both.
     #[default]
     Both,
     /// From the first side to the others.
@@ -29,90 +30,88 @@ impl Direction {
     }
 }
 
-/// Sides that follow from who is what when it happens.
+/// A partition layout whose sides are resolved when the fault starts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Shape {
     /// The target against all others.
     Isolate,
-    /// Two halves, drawn by seed.
+    /// Two random halves.
     Halves,
-    /// Less than half of the voters against the others, drawn by seed.
+    /// A random minority of the voters against all other nodes.
     MajorityMinority,
-    /// Two halves that reach each other through one node alone.
+    /// Two halves that are connected only through one node.
     Bridge,
-    /// Every node reaches only its neighbours on a ring.
+    /// Each node reaches only its neighbours on a ring.
     Ring,
 }
 
-/// An event that a fault waits for.
+/// A cluster event that triggers a fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Moment {
-    /// A node began to lead consensus.
+    /// A node became the Raft leader.
     Leader,
-    /// A node gave its vote.
+    /// A node granted a vote.
     Vote,
-    /// A node began to act for a workload.
+    /// A node started acting as the owner of a workload.
     Owner,
     /// A node installed a snapshot.
     Snapshot,
 }
 
-/// A fault as a file says it. What is drawn at random is drawn by seed.
+/// A fault as written in an experiment file. Ranges are sampled from the seed.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct FaultOptions {
-    /// Names it, for reports and for `after`.
+    /// The fault's name, for reports and for `after`.
     pub id: Option<String>,
-    /// What.
     pub kind: Kind,
-    /// When, from the start of the run.
+    /// Start time, relative to the start of the run.
     pub at: Option<Span>,
-    /// Or when the fault of this id has begun.
+    /// Instead of `at`: start when the fault with this ID starts.
     pub after: Option<String>,
-    /// So long after that.
+    /// Additional delay before the start.
     pub plus: Option<Span>,
-    /// Or whenever this happens, with `target = "subject"`.
+    /// Instead of `at`: start whenever this event occurs. Requires `target = "subject"`.
     pub on: Option<Moment>,
-    /// How many times, with `on`.
+    /// Maximum number of times that `on` triggers the fault.
     #[serde(default)]
     pub times: Option<u32>,
-    /// For how long.
+    /// Duration of the fault.
     #[serde(rename = "for")]
     pub lasts: Option<Span>,
-    /// Whom.
     pub target: Option<Target>,
-    /// Of a partition: regions or nodes, joined by `+`.
+    /// The sides of a partition, each a list of regions or nodes joined by `+`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub sides: Vec<String>,
-    /// Of a partition: sides by who is what.
+    /// The layout of a partition, as an alternative to `sides`.
     pub shape: Option<Shape>,
-    /// Of a partition: which way.
+    /// The direction of a partition.
     #[serde(default, skip_serializing_if = "Direction::is_both")]
     pub direction: Direction,
-    /// Of what ends a process: when it starts again; never without it.
+    /// Delay before a terminated process restarts. If unset, it stays down.
     pub restart: Option<Span>,
-    /// Share of messages or actors that are hit, or of one core that is left.
+    /// Percentage of messages or actors affected, or of one CPU core left to the node.
     pub percent: Option<f64>,
-    /// Time that is added: to a message, to a disk's answer.
+    /// Latency added to messages or disk operations.
     pub delay: Option<Span>,
-    /// How far a clock jumps: `-30s`, `2m`.
+    /// Size of a clock step, such as `-30s` or `2m`.
     pub by: Option<String>,
-    /// How fast a clock runs beside the true one, in parts of a million more or less.
+    /// Clock drift, in parts per million.
     pub ppm: Option<f64>,
-    /// How many times more clients send.
+    /// Multiplier for the client request rate.
     pub factor: Option<f64>,
-    /// Of a flapping link: time of one turn.
+    /// Time between state changes of a flapping link.
     pub period: Option<Span>,
-    /// Of a narrow link: thousands of bits that pass it in a second.
+    /// Bandwidth limit, in kbit/s.
     pub kbit: Option<u64>,
-    /// Memory that is left to a node, in MiB.
+    /// Memory limit per node, in MiB.
     pub mib: Option<u64>,
 }
 
 impl FaultOptions {
-    /// A fault of a kind, with nothing said about it yet.
+    /// Creates a fault of the given kind with no options set.
     pub const fn new(kind: Kind) -> Self {
         Self {
             id: None,
@@ -139,7 +138,7 @@ impl FaultOptions {
         }
     }
 
-    /// `known` are the ids before it.
+    /// Validates the fault. `known` holds the IDs of the faults that precede it in the file.
     pub(super) fn check(
         &self,
         field: &str,
@@ -165,7 +164,7 @@ impl FaultOptions {
         self.check_names(topology).or_else(wrong)
     }
 
-    /// What the kind needs.
+    /// Checks that the options required by the fault kind are set.
     fn check_options(&self) -> Result<(), String> {
         let need = |there: bool, what: &str| {
             if there { Ok(()) } else { Err(format!("{} needs {what}", self.kind.name())) }
@@ -186,7 +185,7 @@ impl FaultOptions {
                 need(share, "`percent` over 0 and up to 100")
             }
             Kind::CpuLimit => {
-                // The kernel gives no less than a hundredth.
+                // The kernel's minimum CPU quota is 1%.
                 need(share && self.percent >= Some(1.0), "`percent` of one core, from 1 to 100")?;
                 need(self.target.is_some() && !actors, "a `target` of nodes")
             }
@@ -235,7 +234,7 @@ impl FaultOptions {
                 n.parse::<u32>().is_ok_and(|n| n >= 1 && n <= there)
             })
         };
-        // A side may be empty: of a region against all others where there is no other.
+        // A side may be empty, for example "all other regions" in a single-region cluster.
         let sides = self.sides.iter().filter(|side| !side.is_empty());
         for name in sides.flat_map(|side| side.split('+')) {
             if !region(name) && !node(name) {

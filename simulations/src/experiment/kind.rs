@@ -3,90 +3,88 @@
 use super::{Family, World};
 use serde::{Deserialize, Serialize};
 
-/// What breaks.
+/// A kind of fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Kind {
-    /// Nothing passes between sides.
+    /// No traffic passes between the sides.
     Partition,
-    /// Links go down and up again, over and over.
+    /// Links repeatedly go down and come back.
     Flap,
-    /// Messages take longer.
+    /// Messages are delayed.
     Delay,
-    /// Messages get lost.
+    /// Messages are dropped.
     Loss,
-    /// Messages arrive twice.
+    /// Messages are delivered twice.
     Duplicate,
-    /// Packets are overtaken by later ones.
+    /// Packets are reordered.
     Reorder,
-    /// No more than so many bits a second pass a link. To who sends it is the same as a reader that
-    /// is slow.
+    /// Link bandwidth is limited. To the sender this looks like a slow reader.
     Bandwidth,
-    /// Messages are held back and arrive all at once when it ends.
+    /// Messages are held back, then delivered all at once when the fault ends.
     Clog,
-    /// Connections break, and new ones can be made: as of a firewall that starts again and refuses
-    /// what it does not know.
+    /// Existing connections are reset and new ones succeed, as when a restarted firewall rejects
+    /// unknown flows.
     Reset,
-    /// Connections go silent, which nobody is told, and new ones can be made: as of a firewall that
-    /// starts again and drops what it does not know.
+    /// Existing connections go silent and new ones succeed, as when a restarted firewall drops
+    /// unknown flows.
     HalfOpen,
-    /// Processes end without notice; what they wrote stays.
+    /// Processes are killed. Data they have written survives.
     Kill,
-    /// Processes stop and go on.
+    /// Processes are suspended, then resumed.
     Pause,
-    /// Machines lose power: what was not made durable is gone.
+    /// Machines lose power. Unsynced data is lost.
     PowerCut,
-    /// The disk takes longer.
+    /// Disk latency increases.
     DiskSlow,
-    /// The disk fails when data is to be made durable; the node must end.
+    /// An fsync fails. The node must exit.
     DiskError,
-    /// The disk has no room left; the node must end, and comes back when there is some again.
+    /// The disk is full. The node must exit, and restarts once there is space again.
     DiskFull,
-    /// Bits on the disk turn while the node is down. It must refuse to start, and comes back as a
-    /// new one then, or have all that it had.
+    /// Bits on the disk flip while the node is down. The node must either recover all its data or
+    /// refuse to start, in which case it rejoins as a new node.
     DiskRot,
-    /// The disk is gone for good; the node comes back as a new one.
+    /// The disk is lost. The node rejoins as a new node.
     DiskLost,
     /// The wall clock jumps.
     ClockStep,
     /// The clocks run fast or slow.
     ClockDrift,
-    /// Actors fail.
+    /// Actors crash.
     ActorKill,
-    /// Actors stop answering.
+    /// Actors stop responding.
     ActorHang,
-    /// Clients send more.
+    /// Clients send at a higher rate.
     Burst,
-    /// Clients of another kind send logs with damaged and giant records, which nodes have to set
-    /// aside.
+    /// Additional clients send logs with corrupt and oversized records, which nodes must
+    /// quarantine.
     BadInput,
-    /// An operator has a region use models that take everything for an attack: they must be taken
-    /// back without a person.
+    /// An operator deploys models to a region that flag every event as an attack. They must be
+    /// rolled back automatically.
     BrokenModel,
-    /// A region is to be emptied, as for maintenance, and is open again when it ends.
+    /// A region is drained, as for maintenance, and resumes when the fault ends.
     Drain,
-    /// Strangers knock at nodes' doors: without a certificate, with one of another authority or
-    /// another cluster, with one that has expired.
+    /// Unauthenticated peers connect to nodes with no certificate, an expired one, or one from
+    /// another CA or cluster.
     Strangers,
-    /// Nodes show new certificates.
+    /// Nodes rotate their certificates.
     NewCertificates,
-    /// Messages arrive with a wrong bit that no checksum of the network tells.
+    /// Messages arrive with a flipped bit that network checksums do not detect.
     Corrupt,
-    /// Nodes get a share of one core each, and no more.
+    /// Each node is limited to a fraction of one CPU core.
     CpuLimit,
-    /// Nodes get so much memory each, and no more: they must go on with that.
+    /// Each node's memory is limited. The nodes must keep running.
     MemoryLimit,
-    /// Nodes are told to end and come back as this program, where they were an older one.
+    /// Nodes that run an older binary shut down and restart with the current one.
     Upgrade,
-    /// A second process is started with what a node has, while that runs; it must refuse.
+    /// A second process is started on a running node's data. It must refuse to start.
     DoubleStart,
-    /// Nodes are taken for lost and removed, and come back all the same with what they had: nobody
-    /// may listen to them. When it ends they get another disk and join as new ones.
+    /// Nodes are presumed lost and removed, but return with their old state. The cluster must
+    /// ignore them. When the fault ends, they get a new disk and rejoin as new nodes.
     Zombie,
 }
 
 impl Kind {
-    /// All.
     pub const ALL: [Self; 34] = [
         Self::Partition,
         Self::Flap,
@@ -124,7 +122,6 @@ impl Kind {
         Self::Zombie,
     ];
 
-    /// Its family.
     pub const fn family(self) -> Family {
         match self {
             Self::Partition
@@ -155,7 +152,7 @@ impl Kind {
         }
     }
 
-    /// Whether it ends by itself at once, so that it has no `for`.
+    /// Returns whether the fault is instantaneous and therefore takes no `for` option.
     pub const fn is_instant(self) -> bool {
         matches!(
             self,
@@ -175,11 +172,12 @@ impl Kind {
         )
     }
 
-    /// Whether faults drawn by seed may be of this kind: not where they could do nothing.
+    /// Returns whether swarm testing may pick this kind in `world`. Kinds that would have no effect
+    /// there are excluded.
     pub const fn is_drawn_in(self, world: World) -> bool {
         match self {
-            // In the virtual world disks and logs have no bits, messages no length and no
-            // connections, and nodes no doors.
+            // The virtual world models neither the bytes of disks, logs and messages, nor
+            // connections or listeners.
             Self::DiskRot
             | Self::Bandwidth
             | Self::BadInput
@@ -191,14 +189,14 @@ impl Kind {
             Self::Reorder | Self::MemoryLimit | Self::DoubleStart => {
                 matches!(world, World::Processes)
             }
-            // There is an older program only where somebody names one; and models are taken back
-            // by what a region says for a while, in which little else may happen to it.
+            // An upgrade needs an explicitly given older binary. A model rollback depends on a
+            // region's statistics over a period in which few other faults may affect it.
             Self::Upgrade | Self::BrokenModel => false,
             _ => true,
         }
     }
 
-    /// Its name in files.
+    /// Returns the name used in experiment files.
     pub fn name(self) -> String {
         serde_json::to_value(self)
             .ok()

@@ -1,4 +1,4 @@
-//! When an experiment is given up, so that it takes no more of the host than it may.
+//! Limits that abort an experiment before it uses too much of the host's time or memory.
 
 use super::units;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
@@ -6,26 +6,28 @@ use std::fmt;
 use std::str::FromStr;
 use std::time::{Duration, Instant};
 
-/// Units of memory, longest name first.
+/// Memory units, longest suffix first.
 const UNITS: [(&str, u64); 4] = [("GiB", 1 << 30), ("MiB", 1 << 20), ("KiB", 1 << 10), ("B", 1)];
 
-/// When all of it ends; what was given up never counts as a pass.
+/// Conditions that abort an experiment. An aborted experiment never counts as a pass.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Stop {
-    /// At the first of these.
+    /// Exceeding any of these limits aborts the experiment.
     #[serde(default)]
     pub when: Vec<Limit>,
 }
 
 impl Stop {
-    /// Whether nothing ends it early.
+    /// Returns whether no limit is set.
     pub const fn is_never(&self) -> bool {
         self.when.is_empty()
     }
 
-    /// The first limit that is passed. `node` is the most memory of one node's process; in worlds
-    /// that have all nodes in this process that of this one counts.
+    /// Returns the first exceeded limit.
+    ///
+    /// `node` is the peak memory of any node process. If it is `None`, as in single-process worlds,
+    /// this process's memory is used.
     pub fn reached(&self, began: Instant, node: Option<u64>) -> Option<&Limit> {
         self.when.iter().find(|limit| match limit {
             Limit::Wall(most) => began.elapsed() > *most,
@@ -35,14 +37,14 @@ impl Stop {
     }
 }
 
-/// A limit: `wall > 10m`, `host_free_mem < 2GiB`, `rss_node > 1GiB`.
+/// A resource limit, such as `wall > 10m`, `host_free_mem < 2GiB` or `rss_node > 1GiB`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Limit {
-    /// It takes longer than this.
+    /// Maximum wall-clock time.
     Wall(Duration),
-    /// The host has less free memory than so many bytes.
+    /// Minimum available host memory, in bytes.
     HostFree(u64),
-    /// A node has more memory than so many bytes.
+    /// Maximum resident memory of a node, in bytes.
     Node(u64),
 }
 
@@ -101,17 +103,17 @@ fn show(bytes: u64) -> String {
     format!("{}{name}", bytes / scale)
 }
 
-/// Memory that the host can give still, where it says so.
+/// Returns the host's available memory in bytes, if the OS reports it.
 pub(crate) fn host_free() -> Option<u64> {
     kibibytes(&std::fs::read_to_string("/proc/meminfo").ok()?, "MemAvailable:")
 }
 
-/// Memory of this process.
+/// Returns this process's resident memory in bytes.
 fn own() -> Option<u64> {
     kibibytes(&std::fs::read_to_string("/proc/self/status").ok()?, "VmRSS:")
 }
 
-/// The bytes of a line such as `VmHWM:  51234 kB` of Linux' files on memory.
+/// Parses a `/proc` line such as `VmHWM:  51234 kB` and returns its value in bytes.
 pub(crate) fn kibibytes(text: &str, name: &str) -> Option<u64> {
     let line = text.lines().find_map(|line| line.strip_prefix(name))?;
     Some(line.trim().strip_suffix("kB")?.trim().parse::<u64>().ok()? << 10)

@@ -1,42 +1,42 @@
-//! What a fault hits: `node:eu-1`, `region:us`, `role:raft-leader`, `any:2`, `percent:50`,
+//! Fault targets, such as `node:eu-1`, `region:us`, `role:raft-leader`, `any:2`, `percent:50` or
 //! `actor:detection/**/sequence`.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
 use std::str::FromStr;
 
-/// What a node does when the fault happens.
+/// A node's role at the time a fault starts.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Role {
-    /// It leads consensus.
+    /// The Raft leader.
     Leader,
-    /// It owns this workload.
+    /// The owner of this workload.
     Owner(u32),
-    /// It votes in consensus.
+    /// A Raft voter.
     Voter,
-    /// It follows consensus without a vote.
+    /// A Raft learner.
     Learner,
 }
 
-/// What a fault hits.
+/// The nodes or actors that a fault applies to.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Target {
     /// A node by name.
     Node(String),
     /// All nodes of a region.
     Region(String),
-    /// Nodes by what they do at that time.
+    /// The nodes that have this role when the fault starts.
     Role(Role),
-    /// So many nodes, drawn by seed.
+    /// This many random nodes.
     Any(u32),
-    /// So many percent of the nodes, drawn by seed.
+    /// This percentage of the nodes, chosen at random.
     Percent(u32),
-    /// The node of which the fault waits: it has just begun to lead, to own, or to vote.
+    /// The node that triggered the fault, for example by becoming leader or owner, or by voting.
     Subject,
     /// Every node.
     All,
-    /// Actors by their place in the tree of supervision; `*` stands for one part of it, `**` for
-    /// any number. On all nodes.
+    /// Actors on all nodes whose supervision tree path matches this glob. `*` matches one segment
+    /// and `**` any number.
     Actor(String),
 }
 
@@ -109,7 +109,7 @@ impl<'de> Deserialize<'de> for Target {
     }
 }
 
-/// Whether a path in the tree is one of a pattern.
+/// Returns whether a supervision tree path matches a glob pattern.
 pub fn matches(pattern: &str, path: &str) -> bool {
     fn parts(pattern: &[&str], path: &[&str]) -> bool {
         match (pattern.split_first(), path.split_first()) {

@@ -6,25 +6,25 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-/// Regions with their nodes.
+/// The regions of a cluster and their node counts.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Topology {
-    /// How many nodes each region has; they are called `eu-1`, `eu-2` and so on.
+    /// Number of nodes per region. Nodes are named `eu-1`, `eu-2` and so on.
     pub regions: BTreeMap<String, u32>,
-    /// How many of them vote in consensus. Without it the first node of each region, and the second
-    /// ones in turn up to five.
+    /// Number of Raft voters per region. By default, up to five voters are assigned to the regions
+    /// round-robin.
     #[serde(default)]
     pub voters: BTreeMap<String, u32>,
 }
 
 impl Topology {
-    /// All nodes, region by region.
+    /// Returns the total number of nodes.
     pub fn nodes(&self) -> usize {
         self.regions.values().map(|n| *n as usize).sum()
     }
 
-    /// Voters by region, drawn out where the file is silent.
+    /// Returns the number of voters per region, applying the default if none are configured.
     pub fn votes(&self) -> BTreeMap<String, u32> {
         if !self.voters.is_empty() {
             return self.voters.clone();
@@ -78,19 +78,17 @@ impl Topology {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Link {
-    /// One end.
     pub from: String,
-    /// The other.
     pub to: String,
-    /// Whether the way back is the same.
+    /// Whether the link is symmetric.
     #[serde(default = "both")]
     pub both: bool,
-    /// Time of one way.
+    /// One-way latency.
     pub delay: Span,
-    /// More than that, at most, drawn for each message.
+    /// Maximum additional latency, sampled per message.
     #[serde(default = "none", with = "super::units::duration")]
     pub jitter: Duration,
-    /// Share of messages that are lost, in percent.
+    /// Packet loss, in percent.
     #[serde(default)]
     pub loss: f64,
 }

@@ -1,4 +1,4 @@
-//! Times, rates and ranges as people write them: `40ms`, `1s..30s`, `2000/s`.
+//! Human-readable durations, rates and ranges: `40ms`, `1s..30s`, `2000/s`.
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 use std::fmt;
@@ -6,11 +6,11 @@ use std::str::FromStr;
 use std::time::Duration;
 use threat::entropy::Rng;
 
-/// Units of time, longest name first.
+/// Time units, longest suffix first.
 const UNITS: [(&str, u64); 6] =
     [("ms", 1_000), ("us", 1), ("s", 1_000_000), ("m", 60_000_000), ("h", 3_600_000_000), ("", 0)];
 
-/// Microseconds of a text such as `1.5s`, of either sign.
+/// Parses a signed duration such as `1.5s` into microseconds.
 pub fn micros(text: &str) -> Result<i64, String> {
     let text = text.trim();
     let unsigned = text.trim_start_matches(['-', '+']);
@@ -30,13 +30,13 @@ pub fn micros(text: &str) -> Result<i64, String> {
     Ok(if text.starts_with('-') { -all } else { all })
 }
 
-/// A duration as people write it.
+/// Parses a non-negative duration.
 pub fn parse(text: &str) -> Result<Duration, String> {
     let micros = micros(text)?;
     u64::try_from(micros).map(Duration::from_micros).map_err(|_| format!("`{text}` is negative"))
 }
 
-/// A duration as people read it.
+/// Formats a duration in the largest of `s`, `ms` and `us` that represents it exactly.
 pub fn show(duration: Duration) -> String {
     let micros = duration.as_micros() as u64;
     match micros {
@@ -46,28 +46,24 @@ pub fn show(duration: Duration) -> String {
     }
 }
 
-/// For fields of one duration.
+/// Serde adapter for `Duration` fields.
 pub mod duration {
     use super::{Deserialize, Deserializer, Duration, Serializer, de};
 
-    /// Writes it as text.
     pub fn serialize<S: Serializer>(value: &Duration, s: S) -> Result<S::Ok, S::Error> {
         s.serialize_str(&super::show(*value))
     }
 
-    /// Reads it from text.
     pub fn deserialize<'de, D: Deserializer<'de>>(d: D) -> Result<Duration, D::Error> {
         let text = String::deserialize(d)?;
         super::parse(&text).map_err(de::Error::custom)
     }
 }
 
-/// A range of values to draw from, both ends included; one value is a range of it.
+/// An inclusive range to sample from. A single value parses as a range of one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Words<T> {
-    /// The least.
     pub from: T,
-    /// The greatest.
     pub to: T,
 }
 
@@ -75,13 +71,13 @@ pub struct Words<T> {
 pub type Span = Words<Duration>;
 
 impl Span {
-    /// One duration.
+    /// Creates a range that contains only `duration`.
     pub const fn of(duration: Duration) -> Self {
         Self { from: duration, to: duration }
     }
 
-    /// One of the range. Wide ranges are drawn by order of magnitude, so that short times come as
-    /// often as long ones.
+    /// Samples a duration. Wide ranges are sampled log-uniformly, so that short durations are as
+    /// likely as long ones.
     pub fn draw(&self, rng: &mut Rng) -> Duration {
         let (from, to) = (self.from.as_micros() as f64, self.to.as_micros() as f64);
         let micros = if from > 0.0 && to / from > 10.0 {
@@ -94,17 +90,15 @@ impl Span {
 }
 
 impl Words<u32> {
-    /// One of the range.
+    /// Samples a value uniformly.
     pub fn draw(&self, rng: &mut Rng) -> u32 {
         self.from + rng.below((self.to.saturating_sub(self.from) + 1) as usize) as u32
     }
 }
 
-/// A value that is a word in a file.
+/// A range endpoint that can be parsed from and formatted as text.
 pub trait Word: Sized + Copy + PartialOrd {
-    /// Reads it.
     fn read(text: &str) -> Result<Self, String>;
-    /// Writes it.
     fn write(self) -> String;
 }
 
@@ -164,7 +158,7 @@ impl<'de, T: Word> Deserialize<'de> for Words<T> {
     }
 }
 
-/// So many a second: `2000/s`, `30/m`.
+/// A rate per second, written as `2000/s` or `30/m`.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub struct Rate(pub f64);
 

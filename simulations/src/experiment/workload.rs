@@ -1,67 +1,64 @@
-//! What clients do while things break.
+//! Client workloads that run while faults are injected.
 
 use super::Error;
 use super::units::Rate;
 use serde::{Deserialize, Serialize};
 
-/// What kind of work.
+/// A kind of client workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum WorkloadKind {
-    /// Batches of events that must get verdicts.
+    /// Event batches that must receive verdicts.
     Ingest,
-    /// Commands and reads of the control log.
+    /// Control log reads and writes.
     Control,
-    /// Analysts who handle threats at nodes all over the cluster.
+    /// Analysts triaging findings on nodes across the cluster.
     Threats,
-    /// People who run playbooks, approve or reject them, and undo some.
+    /// Users running, approving, rejecting and undoing playbooks.
     Responses,
 }
 
-/// One kind of work.
+/// A client workload.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Workload {
-    /// Which.
     pub kind: WorkloadKind,
-    /// Operations a second, in the whole cluster: batches of events, commands, edits.
+    /// Cluster-wide rate of operations (event batches, commands or edits).
     pub rate: Rate,
-    /// Who does them, each one after the other.
+    /// Number of clients. Each performs one operation at a time.
     #[serde(default = "Workload::clients")]
     pub clients: u32,
-    /// Events of a batch.
+    /// Events per batch.
     #[serde(default = "Workload::batch")]
     pub batch: u32,
-    /// Hosts, threats or keys that are spoken of.
+    /// Number of distinct hosts, findings or keys.
     #[serde(default = "Workload::keys")]
     pub keys: u32,
-    /// Skew: how much more often the first of them come (an exponent of Zipf's law; 0 is none).
+    /// Zipf exponent of the key distribution. 0 is uniform.
     #[serde(default)]
     pub zipf: f64,
-    /// What the operations are.
     #[serde(default)]
     pub mix: Mix,
-    /// Only these operations are done, each by client and number. A shrunk run says which of all
-    /// it needs.
+    /// Restricts the workload to these `(client, operation number)` pairs. Set by shrinking.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub only: Option<Vec<(u32, u32)>>,
 }
 
-/// Shares of operations, in any unit.
+/// Relative weights of the operation types.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Mix {
-    /// Events without anything bad.
+    /// Benign events.
     pub benign: f64,
-    /// Events that a rule knows.
+    /// Events that match a rule.
     pub known_bad: f64,
-    /// Events that only the learned detectors find.
+    /// Events that only the learned detectors flag.
     pub unusual: f64,
-    /// Reads that must see every command acknowledged before.
+    /// Linearizable reads.
     pub read: f64,
     /// Plain writes.
     pub write: f64,
-    /// Writes that expect what was read before: activations and rollbacks of bundles.
+    /// Compare-and-set writes: bundle activations and rollbacks.
     pub cas: f64,
 }
 

@@ -1,4 +1,4 @@
-//! Actors of nodes' detection: how they fail, and whether they come back.
+//! Actor faults: kills or hangs detector actors, and observes their recovery.
 
 use super::InProcess;
 use super::host::Host;
@@ -14,13 +14,13 @@ use threat::DetectorKind;
 use threat::entropy::mix64;
 use threat::lock;
 
-/// Purpose of a drawn number.
+/// Random stream ID.
 const ACTORS: u64 = 120;
 
-/// Actors that failed, by node and kind, with how often each had been started again before.
+/// Failed actors by node and detector kind, with their restart count before the failure.
 pub type Failed = BTreeMap<(usize, DetectorKind), u64>;
 
-/// What a node's detectors do wrong for now.
+/// The fault points currently enabled in a node's detectors.
 #[derive(Debug, Default)]
 pub struct Planted(Mutex<BTreeSet<&'static str>>);
 
@@ -29,7 +29,7 @@ impl Planted {
         lock(&self.0).insert(point);
     }
 
-    /// Nothing any more.
+    /// Disables all fault points.
     pub fn heal(&self) {
         lock(&self.0).clear();
     }
@@ -41,7 +41,7 @@ impl Buggify for Planted {
     }
 }
 
-/// Where experiments find a detector, as in the virtual world.
+/// Returns the path by which experiments address a detector. It matches the virtual world.
 const fn named(kind: DetectorKind) -> &'static str {
     match kind {
         DetectorKind::Forest => "detection/0/forest",
@@ -53,7 +53,7 @@ const fn named(kind: DetectorKind) -> &'static str {
     }
 }
 
-/// Where a node lists it.
+/// Returns a detector's path in the node's actor directory.
 fn listed(kind: DetectorKind) -> String {
     format!("node/detection/shard[0]/detectors/{}", kind.name())
 }
@@ -66,7 +66,7 @@ fn directory(host: &Host) -> Option<Directory> {
 }
 
 impl InProcess {
-    /// Detectors that a pattern names, of nodes that run: a share of them, drawn by the plan.
+    /// Selects a random `share` of the detectors that match `pattern`.
     fn detectors(&self, fault: usize, pattern: &str, share: f64) -> Vec<(usize, DetectorKind)> {
         let drawn = |at: usize, kind: DetectorKind| {
             let which = mix64((at * DetectorKind::ALL.len() + kind as usize) as u64);
@@ -77,7 +77,7 @@ impl InProcess {
         named.filter(|(at, kind)| drawn(*at, *kind) < share).collect()
     }
 
-    /// They are killed; on which nodes.
+    /// Kills the selected detectors. Returns the affected nodes.
     pub(super) fn kill_actors(
         &mut self,
         fault: usize,
@@ -99,7 +99,7 @@ impl InProcess {
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
     }
 
-    /// They stop answering, until the fault ends; on which nodes.
+    /// Hangs the selected detectors until the fault ends. Returns the affected nodes.
     pub(super) fn hang_actors(
         &mut self,
         fault: usize,
@@ -117,10 +117,10 @@ impl InProcess {
         (!nodes.is_empty()).then(|| nodes.into_iter().collect())
     }
 
-    /// Looks whether actors that failed are up again.
+    /// Records the failed actors that have restarted.
     pub(super) fn look_for_actors(&mut self) {
         for ((at, kind), before) in std::mem::take(&mut self.failed) {
-            // Whoever ended since has no actors that could come back.
+            // A node that is down has no actors to wait for.
             if !self.hosts[at].is_up() {
                 continue;
             }
@@ -133,7 +133,7 @@ impl InProcess {
         }
     }
 
-    /// Tells in what supervision trees differ from the declared one.
+    /// Records differences between the live supervision trees and the declared one.
     pub(super) fn look_at_trees(&self) {
         let declared = pipeline::supervision_tree::declared(1, true);
         for host in &self.hosts {
@@ -145,7 +145,7 @@ impl InProcess {
     }
 }
 
-/// How often an actor was started again, and whether it is up.
+/// Returns an actor's restart count and whether it is up.
 fn restarts(directory: &Directory, path: &str) -> Option<(u64, bool)> {
     let found = directory.list().into_iter().find(|listing| listing.path == path)?;
     Some((found.restarts, found.status == Status::Up))

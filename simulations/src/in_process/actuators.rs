@@ -1,5 +1,5 @@
-//! What responses act with in this world: a firewall and a desk for tickets, which lose some
-//! requests and some replies, and write down each effect. Every node has the one playbook.
+//! Mock response integrations: a firewall and a ticketing system. Both lose some requests and
+//! replies, and record every effect. All nodes share one playbook.
 
 use super::seen::{Seen, seen};
 use crate::journal::{Deed, Responded, What};
@@ -14,22 +14,21 @@ use std::net::IpAddr;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-/// The name of the playbook.
 pub const PLAYBOOK: &str = "block and report";
 
-/// Experiments do in a minute what a site does in a day.
+/// Raises the rate limits, because an experiment does in a minute as much as a site does in a day.
 const CONFIG: &str = "[site.safety]\neffects_per_hour = 10000\neffects_per_playbook = 10000\n";
 
-/// Purpose of a drawn number.
+/// Random stream ID.
 const FATE: u64 = 130;
 
-/// One in so many requests is lost, and as many replies.
+/// One in this many requests is lost, and so is one in this many replies.
 const LOST: u64 = 10;
 
-/// Microseconds that a reply takes at most: long enough for nodes to be lost meanwhile.
+/// Maximum reply latency in microseconds. It is long enough for nodes to fail in the meantime.
 const SLOWEST: u64 = 800 * MILLI;
 
-/// What makes configuration and playbook known, in this order.
+/// Returns the commands that install the configuration and the playbook, in order.
 pub fn commands() -> [Command; 3] {
     let (name, hash) = (RESPONSE_CONFIG.into(), [9; 32]);
     [
@@ -39,23 +38,23 @@ pub fn commands() -> [Command; 3] {
     ]
 }
 
-/// What the actuators have.
+/// The state of the mock integrations.
 #[derive(Debug, Default)]
 pub struct Effects {
-    /// By run.
+    /// The effects currently in place, by run.
     pub there: BTreeSet<(u64, Deed)>,
-    /// The node that asked last for each run.
+    /// The node that sent the last request, by run.
     asked_by: BTreeMap<u64, usize>,
 }
 
-/// The actuators, as one node reaches them.
+/// One node's client for the mock integrations.
 pub struct Actuators {
     pub at: usize,
     pub seen: Arc<Mutex<Seen>>,
 }
 
 impl Actuators {
-    /// Takes a request; the reply, and microseconds until it is there.
+    /// Handles a request. Returns the reply and its latency in microseconds.
     fn take(&self, request: &Request) -> Option<(Reply, u64)> {
         let Request::Http { method, url, .. } = request else { return None };
         let (path, run) = url.rsplit_once('/')?;

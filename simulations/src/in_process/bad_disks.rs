@@ -1,5 +1,5 @@
-//! Disks that are gone or have wrong bits, nodes that come back though they were removed, and nodes
-//! that come back with another disk.
+//! Lost and corrupted disks, zombie nodes that return after removal, and nodes that rejoin with a
+//! new disk.
 
 use super::seen::seen;
 use super::{AGAIN, Due, InProcess};
@@ -13,34 +13,34 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-/// Purpose of a drawn number.
+/// Random stream ID.
 const ROT: u64 = 130;
 
-/// Bytes of a disk in which a bit turns.
+/// Number of bytes in which bit rot flips a bit.
 const WRONG: usize = 3;
 
-/// Which disks were lost or have wrong bits.
+/// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
 pub struct BadDisks {
-    /// Nodes that lost theirs once, or may have to.
+    /// Nodes that have lost their disk, or may have to replace it.
     reborn: BTreeSet<usize>,
-    /// Nodes that have wrong bits.
+    /// Nodes with a corrupted disk.
     rotten: BTreeSet<usize>,
-    /// Nodes that were removed and have what they had.
+    /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
-    /// Nodes that may not start before what they were is removed, and whether it is.
+    /// Nodes that may not start until their old identity is removed. The flag is set once it is.
     leaving: BTreeMap<usize, Arc<AtomicBool>>,
 }
 
 impl BadDisks {
-    /// Whether a node may refuse to go on: its disk has wrong bits, or it was removed.
+    /// Returns whether a node may exit because its disk is corrupted or it was removed.
     pub fn excuses(&self, node: usize) -> bool {
         self.rotten.contains(&node) || self.zombies.contains(&node)
     }
 }
 
 impl InProcess {
-    /// A fault of a node's disk is over; others may last.
+    /// Ends one disk fault on a node and reapplies those that are still active.
     pub(super) fn mend_disk(&mut self, node: usize) {
         let plan = Arc::clone(&self.common.plan);
         self.hosts[node].disks.recover(&plan);
@@ -50,20 +50,20 @@ impl InProcess {
         }
     }
 
-    /// Ends a node whose disk is bad from now on; not where a majority of the voters would have
-    /// lost theirs.
+    /// Terminates a node ahead of a disk loss. Returns `false`, and does nothing, if too few voters
+    /// would keep their disks for a quorum.
     fn end_for_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
         if !self.can_spare_disk(node, &self.faults.bad_disks.reborn) {
             return false;
         }
-        // One that is never to come back does so all the same when everything is mended.
+        // A node without a restart delay still comes back for the liveness phase.
         let until = self.common.plan.duration.saturating_sub(self.now);
         self.end(node, false, Some(restart.unwrap_or(until)));
         self.faults.bad_disks.reborn.insert(node);
         true
     }
 
-    /// Disks of nodes are lost or get wrong bits; whose.
+    /// Loses or corrupts the disks of `nodes`. Returns the affected nodes.
     pub(super) fn spoil_disks(
         &mut self,
         mut nodes: Vec<usize>,
@@ -78,7 +78,7 @@ impl InProcess {
         (!nodes.is_empty()).then_some(nodes)
     }
 
-    /// A node's disk is gone for good: it comes back as another one.
+    /// Discards a node's disk. The node rejoins with a new identity.
     fn lose_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
         let ends = self.end_for_disk(node, restart);
         if ends {
@@ -87,7 +87,7 @@ impl InProcess {
         ends
     }
 
-    /// Bits turn while a node is down.
+    /// Flips bits on a node's disk while the node is down.
     fn rot_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
         let ends = self.end_for_disk(node, restart);
         if ends {
@@ -99,7 +99,8 @@ impl InProcess {
         ends
     }
 
-    /// A node refuses its disk: if that has wrong bits, it gets another one, as by its operator.
+    /// Replaces a node's disk if it is corrupted, as an operator would after a failed start.
+    /// Returns whether it did.
     pub(super) fn refuses_disk(&mut self, node: usize) -> bool {
         let rotten = self.faults.bad_disks.rotten.contains(&node);
         if rotten {
@@ -108,7 +109,8 @@ impl InProcess {
         rotten
     }
 
-    /// Nodes are taken for lost, and come back once they are removed.
+    /// Removes nodes from the cluster as if they were lost, then restarts them with their old
+    /// state.
     pub(super) fn bury(&mut self, at: usize, target: &Target) -> Option<Vec<usize>> {
         let mut nodes = self.up(at, target)?;
         nodes.retain(|node| self.end_for_disk(*node, Some(AGAIN)));
@@ -119,7 +121,7 @@ impl InProcess {
         (!nodes.is_empty()).then_some(nodes)
     }
 
-    /// A node that was removed gives up being who it was, unless it is another one already.
+    /// Gives a zombie a new identity, unless it already has one.
     pub(super) fn replace_zombie(&mut self, node: usize) {
         if self.faults.bad_disks.zombies.contains(&node) {
             self.end(node, false, Some(AGAIN));
@@ -139,7 +141,7 @@ impl InProcess {
         self.note(node, What::Reborn);
     }
 
-    /// Before a node joins as another, somebody has to take the one that it was away.
+    /// Removes a node's old identity from the cluster, which must happen before it can rejoin.
     fn remove(&mut self, node: usize) {
         let all: Vec<String> = self.common.plan.nodes.iter().map(|n| n.name.clone()).collect();
         let (name, removed) = (all[node].clone(), Arc::new(AtomicBool::new(false)));
@@ -156,7 +158,7 @@ impl InProcess {
         });
     }
 
-    /// Whether a node may start: what it was before it lost its disk is no member any more.
+    /// Returns whether a node may start. After a disk loss, its old identity must be removed first.
     pub(super) fn may_start(&mut self, node: usize) -> bool {
         let leaving = self.faults.bad_disks.leaving.get(&node);
         let may = leaving.is_none_or(|removed| removed.load(Ordering::Relaxed));
@@ -166,8 +168,8 @@ impl InProcess {
         may
     }
 
-    /// A node does not start. Whoever starts it tries again: when there is room, or with another
-    /// disk.
+    /// Handles a failed start. Retries if the disk was full or corrupted, and otherwise records a
+    /// violation.
     pub(super) fn does_not_start(&mut self, node: usize, what: &str) {
         if self.hosts[node].disks.are_full() || self.refuses_disk(node) {
             let life = self.hosts[node].incarnation;

@@ -1,6 +1,6 @@
-//! Clients: each does one operation after the other through the fabric, as an operator's commands
-//! do, and tries again while it makes sense. What it asks for and when follows from the seed, its
-//! place and the operation's number.
+//! Simulated clients. Each performs one operation at a time over the transport, like the CLI, and
+//! retries while that is safe. Its operations and their timing derive from the seed, the client
+//! index and the operation number.
 
 use super::host::Clients;
 use super::responder::Responder;
@@ -24,29 +24,28 @@ use threat::entropy::mix64;
 use threat::lock;
 use tokio::time::{Instant, sleep, sleep_until};
 
-/// How long a client waits for one answer, and how long for an operation in all.
+/// Timeouts for one attempt and for a whole operation.
 const PATIENCE: Duration = Duration::from_secs(5);
 const GIVES_UP: Micros = 15 * SECOND;
-/// Pause before it asks again.
 const PAUSE: Duration = Duration::from_millis(200);
-/// Before the end no operation begins, so that what is under way arrives.
+/// No operation starts this close to the end of the run, so that those in flight can complete.
 const QUIET: Micros = 3 * SECOND;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const START: u64 = 50;
 const WHAT: u64 = 51;
 const WHERE: u64 = 53;
 
-/// What all clients share.
+/// State shared by all clients.
 pub struct Around {
     pub plan: Arc<Plan>,
     pub seen: Arc<Mutex<Seen>>,
     pub fabric: Arc<Fabric>,
-    /// Threats that analysts may speak of.
+    /// Findings that analysts may triage.
     pub known: Vec<ThreatId>,
-    /// What each node that takes part has applied.
+    /// The applied control log of each running node.
     pub views: Mutex<Vec<Option<View>>>,
-    /// How many times more often they ask, in percent.
+    /// Request rate, as a percentage of the configured rate.
     pub burst: AtomicU64,
 }
 
@@ -64,19 +63,19 @@ pub fn start(clients: &Clients, around: &Arc<Around>) {
 
 struct Client {
     around: Arc<Around>,
-    /// Its number of all.
+    /// Index among all clients.
     client: usize,
     workload: usize,
-    /// Its number in the workload.
+    /// Index within the workload.
     of: u32,
 }
 
-/// How one attempt ended.
+/// The result of one attempt.
 enum Answer {
     Done(Done),
-    /// It was not done: again.
+    /// The operation had no effect and can be retried.
     Again,
-    /// It may have been done.
+    /// The operation may have taken effect.
     Unknown,
 }
 
@@ -102,12 +101,13 @@ impl Client {
                     WorkloadKind::Control | WorkloadKind::Threats => self.operate(number).await,
                 }
             }
-            // One after the other: what was due meanwhile is left out.
+            // Operations are sequential, so missed slots are skipped.
             due = due.max(Instant::now());
         }
     }
 
-    /// Runs begin while things break; the time after that is for them to end.
+    /// Starts a playbook run. Runs start only in the safety phase, which leaves the liveness phase
+    /// for them to finish.
     fn respond(&self, number: u32) {
         if seen(&self.around.seen).now() < self.around.plan.duration {
             let run = (self.client as u64) << 32 | u64::from(number);
@@ -148,7 +148,8 @@ impl Client {
             }
             let now = seen(&self.around.seen).now();
             let late = now > since + GIVES_UP || now + SECOND > self.around.plan.end();
-            // An analyst looks at what was written before writing again.
+            // An analyst would check the current state before writing again, so triage is not
+            // retried blindly.
             if late || (once && unknown) {
                 break if unknown { Done::Unknown } else { Done::Failed };
             }
@@ -191,7 +192,7 @@ impl Client {
         Some((control::ControlRequest::Propose(Box::new(request)), says))
     }
 
-    /// A node for an attempt: one near it first, then others.
+    /// Picks the node for an attempt: the client's home node first, then the others.
     fn choose(&self, attempt: u64) -> usize {
         let nodes = self.around.plan.nodes.len() as u64;
         let home = self.around.plan.draw(WHERE, self.client as u64, 0);
@@ -217,7 +218,8 @@ impl Client {
         match told {
             Ok(ControlResponse::Reply(reply)) => match reply.refusal() {
                 Some(_) => Answer::Done(Done::Refused),
-                // The reply does not say where it lies; the journal of what was applied does.
+                // The reply has no log index. The checker takes it from the journal's applied
+                // entries.
                 None => Answer::Done(Done::At { index: 0, value: None }),
             },
             Ok(ControlResponse::Flags(index, flags)) => {
@@ -236,12 +238,12 @@ impl Client {
             Ok(ControlResponse::Elsewhere { .. }) => Answer::Again,
             Ok(ControlResponse::Refused(_)) => Answer::Done(Done::Refused),
             Ok(_) => Answer::Unknown,
-            // What was not connected was not asked.
+            // Without a connection, the request was never sent.
             Err(control::Error::Link(cluster::fabric::Error::NotConnected(_))) => Answer::Again,
             Err(_) => Answer::Unknown,
         }
     }
 }
 
-/// Who set the cluster up.
+/// The control log client that the harness uses to set up the cluster.
 pub const FOUNDER: Name = Name { opened: 0, nonce: 1 };

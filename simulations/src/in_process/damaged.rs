@@ -1,4 +1,4 @@
-//! Damaged logs are sent to nodes.
+//! The bad input fault: sends corrupted logs to nodes.
 
 use super::seen::seen;
 use super::{Due, InProcess};
@@ -7,7 +7,8 @@ use crate::vandals::{EVERY, send};
 use std::sync::Arc;
 
 impl InProcess {
-    /// Whom it hits: nobody in particular, and nobody at all where no events are judged.
+    /// Starts the fault. It targets no particular node, and misses if the plan has no ingest
+    /// workload.
     pub(super) fn begin_bad_input(&mut self, at: usize) -> Option<Vec<usize>> {
         if !self.common.ingests() {
             return None;
@@ -16,7 +17,7 @@ impl InProcess {
         Some(Vec::new())
     }
 
-    /// Another one is on its way. When the next one is.
+    /// Sends one corrupted log in the background. Returns the delay until the next one.
     pub(super) fn send_damaged(&self, at: usize) -> Micros {
         let (plan, now) = (Arc::clone(&self.common.plan), self.now);
         let nodes = plan.nodes.iter().map(|node| node.name.clone()).collect();

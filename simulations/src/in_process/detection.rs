@@ -1,5 +1,5 @@
-//! Detection of a node in this world: the data path and the supervised actors of production, over a
-//! simulated disk. It judges what clients send, and each verdict is seen.
+//! Runs a node's production data path and supervised detection actors on a simulated disk, and
+//! records every verdict.
 
 use super::actors::Planted;
 use super::actuators::Actuators;
@@ -38,7 +38,7 @@ use std::time::Duration;
 use store::Store;
 use threat::{Ballot, SourceNames, Timestamp, Verdict, VerdictSource, lock};
 
-/// What it takes to judge.
+/// The dependencies of a node's detection pipeline.
 pub struct Detecting {
     pub at: usize,
     pub data: Arc<DataPath>,
@@ -52,17 +52,17 @@ pub struct Detecting {
     pub checkpoint_every: Duration,
 }
 
-/// The rules of all nodes: those that come with the program, and one that knows a bad event by
-/// itself.
+/// Returns the rules of all nodes: the built-in ones, plus one that matches known-bad events on its
+/// own.
 pub fn rules() -> Arc<RuleSet> {
     Arc::new(RuleSet::load(true, &[("known-bad.yml".to_owned(), RULE.to_owned())]).0)
 }
 
 impl Detecting {
-    /// Opens what its disk has.
+    /// Opens the event store on `disk`.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Fails if the store cannot be opened.
     pub fn open(
         (at, data, planted): (usize, Arc<DataPath>, Arc<Planted>),
         disk: &store::sim::SimDisk,
@@ -83,7 +83,7 @@ impl Detecting {
         })
     }
 
-    /// Of all that speaks to the outside, this world has responses.
+    /// Returns the outward-facing services. Only responses run in this world; the rest are idle.
     fn edge(&self, member: &Member, clock: Arc<Virtual>) -> [Service; EDGE.len()] {
         let mut edge = EDGE.map(idle);
         if seen(&self.seen).plan.has(WorkloadKind::Responses) {
@@ -103,7 +103,7 @@ impl Detecting {
         edge
     }
 
-    /// Judges until the process ends, which it has to when this gives up.
+    /// Runs the pipeline. If it stops, the process is marked for termination.
     pub async fn run(self, member: &Member, fabric: Arc<Fabric>, told: Arc<Told>) {
         let view: Arc<dyn ClusterView> = Arc::new(cluster_view(member));
         let sources = SourceNames::default();
@@ -126,11 +126,11 @@ impl Detecting {
             closes: true,
             models: ModelHost::new(self.models),
             learns: None,
-            // The data path puts its own in its place.
+            // The data path substitutes its own exceptions.
             exceptions: Arc::new(Fixed::default()),
             recorder: Arc::new(recorder::Nowhere),
             watch: Arc::new(watch),
-            // So is what it forecasts from.
+            // Likewise for the forecast inputs.
             forecasts: None,
             losses: Default::default(),
             buggify: self.planted as Arc<dyn Buggify>,
@@ -146,14 +146,14 @@ impl Detecting {
                 view,
                 threats: Arc::clone(member.replication()),
                 traces: Traces::default(),
-                // Nobody rolls out models here, or asks for actors.
+                // This world has no model rollouts or actor admin requests.
                 services: services(member, &Arc::default(), &Arc::default(), nobody()),
                 learning: LEARNING.map(idle),
                 edge,
                 checkpoint_every: self.checkpoint_every,
                 processor_time: || Duration::ZERO,
             };
-            // As a node's main program does: without detection there is no node.
+            // As in production, a node does not outlive its detection pipeline.
             if let Err(error) = self.data.run(needs).await {
                 *lock(&told.blind) = Some(error.to_string());
             }
@@ -162,7 +162,7 @@ impl Detecting {
     }
 }
 
-/// A process's clocks, as the world turns them.
+/// A process's monotonic and wall clocks, driven by the simulation.
 struct Virtual {
     steady: TokioClock,
     wall: Arc<dyn Fn() -> Timestamp + Send + Sync>,
@@ -184,7 +184,7 @@ impl Clock for Virtual {
     }
 }
 
-/// Writes verdicts down as they are made.
+/// Records verdicts in the journal as they are produced.
 struct Watcher {
     at: usize,
     seen: Arc<Mutex<Seen>>,
@@ -234,8 +234,8 @@ impl Watch for Watcher {
     }
 }
 
-/// Analysts say nothing here that models learn from, nobody reads warnings, and logs come from
-/// clients.
+/// Returns idle stand-ins for the feedback, health and log services, which this world does not
+/// exercise.
 fn nobody() -> [Service; 3] {
     ["teacher", "health", "logs"].map(idle)
 }

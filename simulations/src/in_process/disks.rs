@@ -1,4 +1,4 @@
-//! The disks of a machine, and what faults do to them. They outlive its processes.
+//! A machine's simulated disks, which outlive its processes, and the faults that affect them.
 
 use crate::plan::{Action, Micros, Plan};
 use cluster::consensus::Slowest;
@@ -7,21 +7,22 @@ use std::time::Duration;
 use store::sim::SimDisk;
 use threat::entropy::mix64;
 
-/// One for each file that a node writes.
+/// One simulated disk for each file that a node writes.
 pub struct Disks {
     pub log: SimDisk,
     pub journal: SimDisk,
     pub state: SimDisk,
     pub threats: SimDisk,
     pub events: SimDisk,
-    /// How long a write of the log takes at most.
+    /// Maximum latency of a log write.
     pub slowest: Slowest,
-    /// They were full since the process began: a file that found no room is of no use to it again.
+    /// Whether the disks were full at any time since the process started. A process cannot use a
+    /// file again after a write ran out of space.
     were_full: AtomicBool,
 }
 
 impl Disks {
-    /// Empty ones.
+    /// Creates empty disks.
     pub fn new(plan: &Plan, seed: u64) -> Self {
         let disk = |n: u64| SimDisk::new(mix64(seed ^ n));
         Self {
@@ -35,12 +36,11 @@ impl Disks {
         }
     }
 
-    /// All of them.
     pub const fn all(&self) -> [&SimDisk; 5] {
         [&self.log, &self.journal, &self.state, &self.threats, &self.events]
     }
 
-    /// What a fault does to them while it lasts: writes take longer, or find no room.
+    /// Applies a slow-disk or disk-full fault.
     pub fn suffer(&self, plan: &Plan, action: &Action) {
         match action {
             Action::DiskSlow(_, by) => self.slowest.set(takes(plan, *by)),
@@ -52,28 +52,26 @@ impl Disks {
         }
     }
 
-    /// They are as usual again.
+    /// Clears all faults.
     pub fn recover(&self, plan: &Plan) {
         self.slowest.set(takes(plan, 0));
         self.all().iter().for_each(|disk| disk.fill(false));
     }
 
-    /// A process begins with them.
+    /// Resets the per-process state when a process starts.
     pub fn opened(&self) {
         self.were_full.store(self.are_full(), Ordering::Relaxed);
     }
 
-    /// Whether they were full since then.
     pub fn were_full(&self) -> bool {
         self.were_full.load(Ordering::Relaxed)
     }
 
-    /// Whether nothing can be written.
     pub fn are_full(&self) -> bool {
         self.all().iter().any(|disk| disk.is_full())
     }
 
-    /// The next sync of the log fails.
+    /// Makes the next fsync of the log journal fail.
     pub fn fail_sync(&self) {
         self.journal.fail_next_sync();
     }

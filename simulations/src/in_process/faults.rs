@@ -1,4 +1,4 @@
-//! What faults do to nodes in one process.
+//! Fault injection for the in-process world.
 
 use super::bad_disks::BadDisks;
 use threat::lock;
@@ -16,13 +16,12 @@ use std::convert::Infallible;
 use std::sync::Arc;
 use std::sync::atomic::Ordering;
 
-/// What faults have done and do.
+/// The state of past and active faults.
 #[derive(Debug, Default)]
 pub struct State {
     pub schedule: Schedule,
-    /// Nodes whose disk is to fail, and when they start again.
+    /// Nodes with a pending disk error, and their restart delay.
     pub disk_restart: BTreeMap<usize, Option<Micros>>,
-    /// Disks that were lost or have wrong bits.
     pub bad_disks: BadDisks,
 }
 
@@ -167,8 +166,8 @@ impl InProcess {
             Action::ActorHang(Target::Actor(pattern), share) => {
                 self.hang_actors(at, pattern, *share)
             }
-            // A connection hides what arrives twice, late or wrong here, no core takes time, and
-            // there is one program with one bundle for all.
+            // Not supported here: streams hide duplicated, reordered and corrupted packets,
+            // computation takes no simulated time, and all nodes run one binary with one bundle.
             Action::Duplicate(..)
             | Action::Corrupt(..)
             | Action::CpuLimit(..)
@@ -183,7 +182,7 @@ impl InProcess {
         }
     }
 
-    /// Has disks fail at the next write that has to last.
+    /// Makes the next fsync fail on the target nodes.
     fn fail_disks(
         &mut self,
         at: usize,
@@ -213,7 +212,7 @@ impl InProcess {
         Some(nodes)
     }
 
-    /// Clients do so many times more than usual.
+    /// Multiplies the client request rate by `factor`.
     fn burst(&self, factor: f64) -> Option<Vec<usize>> {
         let around = self.around.as_ref()?;
         around.burst.store((factor * 100.0) as u64, Ordering::Relaxed);
@@ -240,7 +239,8 @@ impl InProcess {
         Some(nodes)
     }
 
-    /// Strangers knock again, or another damaged log is sent, while their fault lasts.
+    /// Makes the next unauthenticated connection attempt, or sends the next corrupted log, while
+    /// the fault is active.
     pub(super) fn knocks(&mut self, at: usize) {
         if let Some(nodes) = self.faults.schedule.hit(at).map(<[usize]>::to_vec) {
             let damaged = matches!(self.common.plan.faults[at].action, Action::BadInput);
@@ -257,7 +257,7 @@ impl InProcess {
         }
     }
 
-    /// The liveness phase: all links are mended, and the core is healthy.
+    /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
         let plan = Arc::clone(&self.common.plan);
         let core = match plan.core {
@@ -267,7 +267,7 @@ impl InProcess {
         let Ok(()) = self.end_faults(&core);
         lock(&self.common.net).break_forgotten();
         for &node in &core {
-            // One whose disk has yet to fail ends all the same, and is back soon.
+            // A node with a pending disk error still exits, but restarts immediately.
             if let Some(restart) = self.faults.disk_restart.get_mut(&node) {
                 *restart = Some(MILLI);
             }

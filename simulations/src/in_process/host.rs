@@ -1,5 +1,5 @@
-//! A host: a node's process on a machine, with a runtime, disks and clocks of its own. When its
-//! process ends, the runtime is dropped with all that ran on it, and the disks keep what they keep.
+//! A simulated machine with its own runtime, disks and clocks. Terminating its process drops the
+//! runtime and all its tasks. The disks survive.
 
 use super::actors::Planted;
 use super::detection::Detecting;
@@ -33,10 +33,9 @@ use tokio::time::{advance, sleep};
 /// A process's wall clock.
 type Wall = Arc<dyn Fn() -> Timestamp + Send + Sync>;
 
-/// The cluster's name.
 pub const CLUSTER: &str = "simulated";
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const DISKS: u64 = 110;
 const LIFE: u64 = 111;
 
@@ -49,18 +48,18 @@ pub struct Host {
     pub id: Option<u64>,
     pub incarnation: u64,
     pub paused: Option<Micros>,
-    /// How fast its clocks run, and what of a millisecond they owe.
+    /// The clock rate relative to simulation time, and the fraction of a millisecond not yet
+    /// applied.
     pub rate: f64,
     owed: f64,
-    /// True time up to which it had its turns.
+    /// The simulation time up to which this host has been stepped.
     upto: Micros,
-    /// How far its wall clock is off, in microseconds.
+    /// Wall clock offset, in microseconds.
     pub offset: Arc<AtomicI64>,
-    /// What its detectors do wrong.
     pub planted: Arc<Planted>,
 }
 
-/// What all hosts share.
+/// The environment shared by all hosts.
 pub struct Common {
     pub plan: Arc<Plan>,
     pub net: Shared,
@@ -68,12 +67,12 @@ pub struct Common {
     pub trust: Trust,
     pub addresses: Arc<BTreeMap<String, usize>>,
     pub rules: Arc<RuleSet>,
-    /// What all nodes have learnt, where they have to judge.
+    /// The model bundle of all nodes, if the plan ingests events.
     pub models: Option<Arc<Bundle>>,
 }
 
 impl Common {
-    /// Whether events are sent, so that nodes have to judge.
+    /// Returns whether the plan has an ingest workload.
     pub fn ingests(&self) -> bool {
         self.plan.has(WorkloadKind::Ingest)
     }
@@ -97,15 +96,15 @@ impl Host {
         }
     }
 
-    /// Whether its process runs.
     pub const fn is_up(&self) -> bool {
         self.runtime.is_some()
     }
 
-    /// Starts its process from what its disks have. The first one of all founds the cluster.
+    /// Starts the process from the current disk contents. The first process of the first node
+    /// bootstraps the cluster.
     ///
     /// # Errors
-    /// When its files cannot be opened: what is wrong with them.
+    /// Fails if the node's files cannot be opened.
     pub fn boot(&mut self, common: &Common) -> Result<(), String> {
         self.incarnation += 1;
         self.disks.opened();
@@ -197,7 +196,7 @@ impl Host {
         Ok(take_part(me, parts, (founds, first), detecting, told))
     }
 
-    /// Its process goes on up to a true time.
+    /// Runs the process up to simulation time `to`.
     pub fn step(&mut self, to: Micros, net: &Shared) {
         if self.paused.is_some() || to <= self.upto {
             return;
@@ -214,7 +213,7 @@ impl Host {
         lock(net).rest();
     }
 
-    /// It goes on after a pause, in which its clocks went on.
+    /// Resumes the process and advances its clocks by the length of the pause.
     pub fn resume(&mut self, paused: Micros, net: &Shared) {
         self.paused = None;
         let now = lock(net).now();
@@ -228,7 +227,7 @@ impl Host {
         }
     }
 
-    /// Does something where the process's clocks can be read.
+    /// Calls `act` inside the process's runtime context, so that it can read the process's clocks.
     pub fn within<R>(&self, act: impl FnOnce(&Part) -> R) -> Option<R> {
         let runtime = self.runtime.as_ref()?;
         let part = self.told.part()?;
@@ -236,14 +235,14 @@ impl Host {
         Some(act(&part))
     }
 
-    /// Lets its process do something beside all else.
+    /// Spawns a task on the process's runtime.
     pub fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) {
         if let Some(runtime) = &self.runtime {
             runtime.spawn(task);
         }
     }
 
-    /// Its process ends at once. With `power` what was not synced may be lost.
+    /// Kills the process. With `power_cut`, unsynced data may be lost.
     pub fn end(&mut self, power: bool, net: &Shared) {
         let Some(runtime) = self.runtime.take() else { return };
         let id = *lock(&self.told.id);
@@ -258,10 +257,10 @@ impl Host {
         lock(net).ended(self.at);
     }
 
-    /// It shows another certificate from now on, until it is started again.
+    /// Rotates the node's certificate. The new one is used until the next restart.
     ///
     /// # Errors
-    /// When there is none.
+    /// Fails if no certificate can be issued.
     pub fn new_certificate(&self, common: &Common) -> Result<(), cluster::fabric::Error> {
         if let Trust::Shown(shown) = &common.trust {
             let credentials = shown.issue(&common.plan, self.at)?;
@@ -270,13 +269,13 @@ impl Host {
         Ok(())
     }
 
-    /// Its disks are other ones now, with nothing on them, and nobody knows who it was.
+    /// Replaces the disks with empty ones and forgets the node's identity.
     pub fn lose_disk(&mut self, plan: &Plan) {
         self.disks = Disks::new(plan, plan.draw(DISKS, self.at as u64, self.incarnation));
         (self.id, self.told) = (None, Arc::default());
     }
 
-    /// All threats that it knows.
+    /// Returns all findings that this node knows.
     pub fn threats(&self) -> Vec<Record> {
         let Some((runtime, part)) = self.runtime.as_ref().zip(self.told.part()) else {
             return Vec::new();
@@ -293,17 +292,17 @@ impl Host {
         }
     }
 
-    /// What its disk has verdicts on.
+    /// Returns journal events for the verdicts stored on this node's disk.
     ///
     /// # Errors
-    /// What is wrong with it.
+    /// Fails if the event store cannot be read.
     pub fn kept(&self) -> store::Result<Vec<What>> {
         ingest::kept(&store::Store::with_backend(self.disks.events.backend())?)
     }
 }
 
-/// A runtime on this thread whose clock stands still but for what steps it. What tokio draws
-/// follows from the seed, in programs that are built with the settings of this repository.
+/// Builds a current-thread runtime with a paused clock. With this repository's build settings,
+/// tokio's RNG is seeded from `seed`.
 pub fn runtime(seed: u64) -> Result<Runtime, String> {
     let mut builder = Builder::new_current_thread();
     builder.enable_time().start_paused(true);
@@ -313,7 +312,7 @@ pub fn runtime(seed: u64) -> Result<Runtime, String> {
     built.map_err(|e| format!("no runtime: {e}"))
 }
 
-/// Timeouts of consensus as the plan has them.
+/// Returns the plan's Raft timeouts.
 fn profile(plan: &Plan) -> Profile {
     let (heartbeat, election_min, election_max) = plan.tuning.consensus;
     let of = Duration::from_micros;
@@ -325,19 +324,19 @@ fn profile(plan: &Plan) -> Profile {
     }
 }
 
-/// The host from which all clients ask.
+/// The host that runs all clients.
 pub struct Clients {
     pub runtime: Runtime,
     pub fabric: Arc<Fabric>,
-    /// True time up to which they had their turns.
+    /// The simulation time up to which the clients have been stepped.
     upto: Micros,
 }
 
 impl Clients {
-    /// Clients of a cluster.
+    /// Creates the client host.
     ///
     /// # Errors
-    /// When there is no runtime.
+    /// Fails if its transport or runtime cannot be built.
     pub fn new(common: &Common) -> Result<Self, String> {
         let (at, seed) = (common.plan.nodes.len(), common.plan.draw(LIFE, u64::MAX, 0));
         let (net, addresses) = (Arc::clone(&common.net), Arc::clone(&common.addresses));
@@ -348,7 +347,7 @@ impl Clients {
         Ok(Self { runtime: runtime(seed)?, fabric, upto: 0 })
     }
 
-    /// They go on up to a true time.
+    /// Runs the clients up to simulation time `to`.
     pub fn step(&mut self, to: Micros, net: &Shared) {
         if to <= self.upto {
             return;

@@ -1,7 +1,8 @@
-//! Links between hosts: what was sent arrives later, on tick boundaries, in the order of its
-//! connection. A connection behaves as TCP does: what a cut or a loss holds up is sent again with
-//! growing pauses, so that nothing is missing in the middle; a process that ends closes its
-//! connections, a machine whose power is cut says nothing.
+//! A simulated TCP network. Data arrives on tick boundaries, in order within each connection.
+//!
+//! Data affected by a partition or packet loss is retransmitted with exponential backoff, so a
+//! stream never has gaps. A terminated process closes its connections, while a machine that loses
+//! power goes silent.
 
 mod forgotten;
 mod narrow;
@@ -16,58 +17,58 @@ use std::task::Waker;
 use threat::entropy::mix64;
 use tokio::time::Instant;
 
-/// Time between two moments at which messages arrive and other things than nodes act. No message
-/// takes less, so within a tick no host can know what another one does: they may take turns.
+/// The simulation time step. No message takes less than a tick, so hosts cannot affect each other
+/// within one and can be stepped sequentially.
 pub const TICK: Micros = MILLI;
 
-/// Longest time for which a host has no turn although nothing arrives: what it does by its own
-/// timers reaches others later by up to that.
+/// Maximum time for which an idle host is not stepped. The effects of its timers reach other hosts
+/// up to this much later.
 pub const LAG: Micros = 8 * TICK;
 
-/// Bytes that a direction of a connection holds on their way, as sockets do.
+/// Maximum unread bytes per direction of a connection, like a socket buffer.
 const WINDOW: usize = 256 << 10;
 
-/// What was lost is sent again after this, then after twice as long, up to the last.
+/// Initial and maximum retransmission timeout. The timeout doubles with each attempt.
 const AGAIN_FIRST: Micros = 200 * MILLI;
 const AGAIN_LAST: Micros = 5 * SECOND;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const JITTER: u64 = 101;
 const LOSS: u64 = 102;
 
-/// One direction of a connection; the other one has the number with the last bit flipped.
+/// One direction of a connection. The ID of the opposite direction differs in the lowest bit.
 #[derive(Debug, Default)]
 struct Pipe {
     from: usize,
     to: usize,
-    /// What arrived and was not read.
+    /// Bytes that have arrived but have not been read.
     ready: VecDeque<u8>,
-    /// Bytes on their way and not read.
+    /// Number of bytes written but not yet read.
     flying: usize,
-    /// When the last that was sent arrives.
+    /// Arrival time of the most recently sent segment.
     last: Micros,
-    /// Nothing comes any more: closed in order, or broken.
+    /// Whether the stream was closed cleanly, and whether it was reset.
     closed: bool,
     broken: bool,
-    /// Nobody reads.
+    /// The reading side has been dropped.
     unread: bool,
-    /// Nothing passes any more but that it is broken.
+    /// A middlebox has dropped the flow, so only a reset can pass.
     forgotten: bool,
     reader: Option<Waker>,
     writer: Option<Waker>,
 }
 
-/// What arrives.
+/// A simulated TCP segment.
 #[derive(Clone, Debug)]
 enum Arrival {
-    /// A connection is asked for.
+    /// SYN.
     Open,
-    /// It is there.
+    /// SYN-ACK.
     Opened,
     Bytes(Vec<u8>),
-    /// Nothing follows.
+    /// FIN.
     End,
-    /// The other side knows nothing of it.
+    /// RST.
     Broken,
 }
 
@@ -100,23 +101,22 @@ impl Ord for Flight {
     }
 }
 
-/// What a host is to the others.
+/// A host's listening socket and power state.
 #[derive(Debug, Default)]
 struct Door {
-    /// A process listens.
+    /// Whether a process is listening.
     open: bool,
-    /// The machine has power.
     powered: bool,
-    /// Connections that nobody took yet.
+    /// Connections not yet accepted.
     waiting: VecDeque<u64>,
     waker: Option<Waker>,
 }
 
-/// Which hosts have to have a turn.
+/// Tracks the hosts that must be stepped in the current tick.
 pub struct Wakes {
-    /// Those that had theirs up to now.
+    /// Whether each host has been stepped up to the current time.
     pub current: Vec<bool>,
-    /// Those for which something arrived.
+    /// Whether a segment has arrived for each host.
     pub reached: Vec<bool>,
 }
 
@@ -126,30 +126,27 @@ impl Wakes {
     }
 }
 
-/// How a connection stands.
+/// The state of a connection attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Opening {
-    /// No answer yet.
     Waits,
-    /// It can be used.
     Open,
-    /// Nobody listens.
     Refused,
 }
 
-/// All links.
+/// The simulated network.
 pub struct Net {
     plan: Arc<Plan>,
-    /// Hosts that are nodes; those after them are clients.
+    /// Number of hosts that are nodes. The client host follows them.
     nodes: usize,
     hosts: usize,
     now: Micros,
-    /// A host's turn: from when to when, and since when by its own clock.
+    /// The simulation time span of the current host step, and its start on that host's clock.
     turn: Option<((Micros, Micros), Instant)>,
     doors: Vec<Door>,
     trouble: Vec<Trouble>,
     sent: Vec<u64>,
-    /// By link: until when a narrow one is taken by what went before.
+    /// The time until which each bandwidth-limited link is busy.
     taken: Vec<Micros>,
     pipes: BTreeMap<u64, Pipe>,
     opening: BTreeMap<u64, Opening>,
@@ -157,22 +154,22 @@ pub struct Net {
     held: Vec<Flight>,
     next: u64,
     order: u64,
-    /// Hosts that say nothing while they end.
+    /// Hosts that are losing power and therefore send nothing.
     silent: BTreeSet<usize>,
-    /// What the host that ends lets go of, while it does. tokio drops tasks by their numbers, which
-    /// all runs in this program share: the order has to come from elsewhere.
+    /// Connections dropped by the host that is terminating. They are closed afterwards in ID order,
+    /// because tokio drops tasks by task ID, which depends on the other runs in this process.
     ending: Option<BTreeSet<u64>>,
-    /// Follows from all that arrived.
+    /// A hash of all deliveries.
     pub trace: u64,
-    /// Arrivals so far.
+    /// Number of segments delivered.
     pub steps: u64,
 }
 
-/// The net as all hosts share it.
+/// A shared handle to the network.
 pub type Shared = Arc<Mutex<Net>>;
 
 impl Net {
-    /// A net of all nodes of a plan, and of one more host for clients.
+    /// Creates a network with the plan's nodes and one extra host for the clients.
     pub fn new(plan: Arc<Plan>) -> Self {
         let nodes = plan.nodes.len();
         let hosts = nodes + 1;
@@ -199,17 +196,17 @@ impl Net {
         }
     }
 
-    /// A host's turn begins, by its own clock now, over a span of true time.
+    /// Starts a host step that covers `span` of simulation time.
     pub fn turn(&mut self, span: (Micros, Micros)) {
         self.turn = Some((span, Instant::now()));
     }
 
-    /// No host's turn.
+    /// Ends the current host step.
     pub fn rest(&mut self) {
         self.turn = None;
     }
 
-    /// True time, as far as it went in the present turn.
+    /// Returns the simulation time, including progress within the current host step.
     pub fn now(&self) -> Micros {
         let Some(((from, to), since)) = self.turn else { return self.now };
         (from + since.elapsed().as_micros() as Micros).min(to - 1)
@@ -219,7 +216,7 @@ impl Net {
         from * self.hosts + to
     }
 
-    /// Links are as faults have them, from the first to the second of each pair.
+    /// Replaces the active link faults, keyed by `(from, to)`.
     pub fn set(&mut self, troubles: &BTreeMap<(usize, usize), Trouble>) {
         self.trouble.fill(Trouble::default());
         for ((from, to), trouble) in troubles {
@@ -228,7 +225,7 @@ impl Net {
         }
     }
 
-    /// Time of the way, with what faults and chance add.
+    /// Samples the one-way latency of a segment, including jitter, faults and retransmissions.
     fn way(&mut self, from: usize, to: usize) -> Micros {
         if from >= self.nodes || to >= self.nodes {
             return TICK;
@@ -265,9 +262,10 @@ impl Net {
         self.queue.push(Reverse(Flight { at, order: self.order, sent, pipe, what }));
     }
 
-    /// Everything arrives that is due up to a time, which is the time then. A host for which
-    /// something arrives and that did not have its turns up to then is told instead: it has to have
-    /// them first.
+    /// Advances the time to `to` and delivers all due segments.
+    ///
+    /// Stops early and returns a receiving host if it has not been stepped up to `to`. The caller
+    /// must step that host and call again.
     pub fn advance(&mut self, to: Micros, all: &mut Wakes) -> Option<usize> {
         self.now = to;
         while let Some(Reverse(next)) = self.queue.peek().filter(|Reverse(next)| next.at <= to) {
@@ -285,14 +283,14 @@ impl Net {
                 continue;
             }
             self.steps += 1;
-            // Not how many bytes: signatures of one key differ by some.
+            // The length is not hashed, because signatures vary in length even for one key.
             self.trace = mix64(self.trace ^ flight.at.rotate_left(24) ^ flight.pipe);
             self.arrive(flight.pipe, flight.what);
         }
         None
     }
 
-    /// What was held up on links that are free again arrives when it is sent the next time.
+    /// Schedules the segments held on recovered links for their next retransmission.
     pub fn release(&mut self) {
         self.widen();
         let held = std::mem::take(&mut self.held);
@@ -359,7 +357,7 @@ impl Net {
         }
     }
 
-    /// Removes a connection of which neither side holds an end.
+    /// Removes a connection once both sides have dropped it.
     fn forget(&mut self, number: u64) {
         let gone = |pipe: Option<&Pipe>| pipe.is_none_or(|p| p.unread);
         if gone(self.pipes.get(&number)) && gone(self.pipes.get(&(number ^ 1))) {

@@ -1,22 +1,23 @@
-//! Panics in nodes. Their runtimes catch those of tasks, and a node goes on without what panicked.
+//! Captures panics in nodes. tokio catches task panics, so a node would otherwise keep running
+//! without the failed task.
 
 use std::cell::RefCell;
 use std::panic;
 use std::sync::Once;
 
 thread_local! {
-    /// Of the run on this thread.
+    /// Panic messages of the run on this thread.
     static PANICS: RefCell<Vec<String>> = const { RefCell::new(Vec::new()) };
 }
 
-/// Has all panics on this thread written down, beside what is done with them anyway. Forgets those
-/// before.
+/// Starts recording panics on this thread and clears earlier ones. The previous panic hook still
+/// runs.
 pub fn watch() {
     static WATCHED: Once = Once::new();
     WATCHED.call_once(|| {
         let before = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
-            // A thread that ends has nowhere to write.
+            // The thread-local is unavailable while the thread exits.
             let _ending = PANICS.try_with(|all| all.borrow_mut().push(info.to_string()));
             before(info);
         }));
@@ -24,7 +25,7 @@ pub fn watch() {
     drop(take());
 }
 
-/// Those since.
+/// Returns and clears the recorded panics.
 pub fn take() -> Vec<String> {
     PANICS.take()
 }

@@ -1,4 +1,4 @@
-//! What runs in a node's process: its part in the cluster, and its detection.
+//! The main task of a simulated node process: cluster membership and detection.
 
 use super::detection::Detecting;
 use cluster::consensus::Fatal;
@@ -13,38 +13,38 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 use threat::lock;
 
-/// How long a new node tries to get an id.
+/// Time for which a new node tries to obtain an ID.
 const ID_TIME: Duration = Duration::from_secs(60);
 
-/// A node that takes part, as the world sees it.
+/// The harness's handle to a running cluster member.
 #[derive(Clone)]
 pub struct Part {
     pub view: View,
     pub ownership: Ownership,
     pub replication: Arc<Replication>,
     pub fabric: Arc<Fabric>,
-    /// Its detection, if it has any.
+    /// The data path, if the node runs detection.
     pub data: Option<Arc<DataPath>>,
-    /// Tells how it is, with the digest of its control log.
+    /// Returns the node's status, including its control log digest.
     pub status: Arc<dyn Fn() -> Option<NodeStatus> + Send + Sync>,
 }
 
-/// What a process tells the world.
+/// The state that a process reports to the harness.
 #[derive(Default)]
 pub struct Told {
     pub part: Mutex<Option<Part>>,
-    /// Its id in the cluster, once it has one.
+    /// The node ID, once assigned.
     pub id: Mutex<Option<u64>>,
-    /// Its disk or its detection failed: it has to end.
+    /// Set when the disk or the detection pipeline has failed and the process must exit.
     pub fatal: AtomicBool,
-    /// What its disk said, or why it did not start.
+    /// The disk error or startup error.
     pub failed: Mutex<Option<String>>,
-    /// Why its detection gave up, without which there is no node.
+    /// The error that stopped the detection pipeline.
     pub blind: Mutex<Option<String>>,
 }
 
 impl Told {
-    /// Ends the process when its disk fails.
+    /// Returns a handler that marks the process for termination on a disk error.
     pub fn fatal(told: &Arc<Self>) -> Fatal {
         let told = Arc::clone(told);
         Fatal::new(move |why| {
@@ -54,14 +54,14 @@ impl Told {
         })
     }
 
-    /// The node, once it takes part.
+    /// Returns the node's handle once it has joined the cluster.
     pub fn part(&self) -> Option<Part> {
         lock(&self.part).clone()
     }
 }
 
-/// Takes part in the cluster until its process ends. The first node of all `founds` it; a new one
-/// asks others for an id, `known` ones.
+/// Runs a node until its process is terminated. With `bootstrap`, the node creates the cluster.
+/// Otherwise a node without an ID requests one from `peers`.
 pub async fn take_part(
     mut me: Me,
     parts: Parts,
@@ -101,7 +101,6 @@ pub async fn take_part(
         status: Arc::new(move || Some(weak.upgrade()?.status())),
     };
     *lock(&told.part) = Some(part);
-    // It takes part until the process ends.
     match detecting {
         Some(detecting) => detecting.run(&member, fabric, told).await,
         None => drop(member.attend().join_all().await),

@@ -1,6 +1,6 @@
-//! A person who sees one run of a playbook through: begins it, approves or rejects it, looks at the
-//! actuator when nobody knows what became of an order, and has some runs undone at any moment.
-//! Each request goes to another node, and none is waited for long.
+//! A simulated user driving one playbook run. The user starts it, approves or rejects it, checks
+//! the integration when an action's outcome is unknown, and undoes some runs at a random point.
+//! Each request goes to a different node and has a short timeout.
 
 use super::actuators::PLAYBOOK;
 use super::clients::Around;
@@ -14,13 +14,11 @@ use std::sync::Arc;
 use std::time::Duration;
 use tokio::time::sleep;
 
-/// Purpose of a drawn number.
+/// Random stream ID.
 const MIND: u64 = 131;
 
-/// Between two looks at the run.
 const PAUSE: Duration = Duration::from_millis(400);
 
-/// For one answer.
 const PATIENCE: Duration = Duration::from_secs(2);
 
 pub struct Responder {
@@ -43,7 +41,7 @@ impl Responder {
             sleep(PAUSE).await;
         }
         self.note(Responded::Begun);
-        // Half of all runs are undone: after so many looks, or at their end.
+        // Undo half of all runs, after a random number of polls or when they finish.
         let undoes = Some(self.draw(0) % 16).filter(|looks| *looks < 8);
         for _ in 0..undoes.unwrap_or(u64::MAX) {
             let Some(run) = self.look().await else { continue };
@@ -81,14 +79,14 @@ impl Responder {
         let reply = Reply { question, answer, reason: String::new(), values };
         let answer = Ask::Answer { run: self.run.to_string(), reply, by: String::new() };
         self.ask(&answer).await;
-        // A colleague who saw the same question says the same, a little later.
+        // A second user sees the same prompt and sends the same reply a little later.
         if self.draw(2).is_multiple_of(2) {
             sleep(PAUSE * 3).await;
             self.ask(&answer).await;
         }
     }
 
-    /// Asks until nothing stays.
+    /// Requests an undo until no effects remain.
     async fn undo(&mut self) {
         self.note(Responded::Undoes);
         loop {

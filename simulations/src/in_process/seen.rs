@@ -1,5 +1,4 @@
-//! What is seen of the nodes, for the journal: what they apply as they do it, and a look at each
-//! from time to time.
+//! Observes nodes for the journal, through log apply hooks and periodic polling.
 
 use super::actuators::Effects;
 use super::net::Shared;
@@ -15,24 +14,24 @@ use threat::codec;
 use threat::entropy::mix64;
 use threat::lock;
 
-/// The journal, and what it takes to write it.
+/// The journal and the state needed to write it.
 pub struct Seen {
     pub effects: Effects,
     pub plan: Arc<Plan>,
     net: Shared,
-    /// When the run proper began: what comes before is noted at its first moment.
+    /// The network time at which setup finished. Earlier events are recorded at time 0.
     pub began: Option<u64>,
     pub journal: Journal,
     pub agreed: Agreed,
-    /// Ids of the nodes, by place.
+    /// Node IDs, by plan index.
     pub ids: Vec<Option<u64>>,
-    /// A node that installed a snapshot, for faults that wait for that.
+    /// Nodes that have just installed a snapshot, for faults triggered by that.
     pub installed: Vec<usize>,
-    /// Promises that were looked up on the disks.
+    /// Number of durability promises verified against the disks.
     pub promises: u64,
 }
 
-/// Nothing that holds it can leave it half changed.
+/// Locks the observer. No holder can leave it in an inconsistent state.
 pub fn seen(all: &Mutex<Seen>) -> MutexGuard<'_, Seen> {
     lock(all)
 }
@@ -52,18 +51,18 @@ impl Seen {
         }
     }
 
-    /// Time of the run now.
+    /// Returns the time since setup finished.
     pub fn now(&self) -> u64 {
         self.began.map_or(0, |began| lock(&self.net).now().saturating_sub(began))
     }
 
-    /// Notes something now.
+    /// Records an event at the current time.
     pub fn note(&mut self, who: impl Into<Option<usize>>, what: What) {
         let now = self.now();
         self.journal.note(now, who, what);
     }
 
-    /// The place of a node in the plan.
+    /// Returns the plan index of the node with this ID.
     pub fn place_of(&self, id: u64) -> Option<usize> {
         self.ids.iter().position(|known| *known == Some(id))
     }
@@ -82,32 +81,35 @@ impl Seen {
     }
 }
 
-/// Sees what one process applies.
+/// Observes the log entries that one process applies.
 pub struct Sees {
     seen: Arc<Mutex<Seen>>,
     node: usize,
-    /// Follows from all entries so far.
+    /// Hash chain over all entries applied so far.
     chain: Mutex<u64>,
-    /// Those of the log and of its journal.
+    /// The disks of the Raft log and its journal.
     disks: [SimDisk; 2],
     promised: AtomicU64,
     looked: Mutex<Looked>,
 }
 
-/// What the disks kept when they were looked into last, and how often they had changed then.
+/// The durable state at the last inspection, and the disks' change counters at that time.
 #[derive(Default)]
 struct Looked {
     changes: [u64; 2],
     kept: Option<Kept>,
 }
 
-/// One of so many promises of the log is looked up on the disks when they have changed, which takes
-/// a millisecond; of votes each, and all while something is in the journal and not synced. The log
-/// is mostly not: it is folded lazily, and the journal has what it lacks.
+/// Sampling interval for verifying log promises after the disks have changed, which takes about a
+/// millisecond.
+///
+/// Votes are always verified, and so is every promise made while the journal has unsynced data. The
+/// log itself is usually unsynced: it is checkpointed lazily, and the journal covers the
+/// difference.
 const LOOKED_UP: u64 = 512;
 
 impl Sees {
-    /// `applied` is up to where its state was when it was opened.
+    /// Creates an observer for a process whose state machine was opened at index `applied`.
     pub fn new(all: Arc<Mutex<Seen>>, node: usize, applied: u64, disks: [SimDisk; 2]) -> Self {
         let chain = Mutex::new(seen(&all).agreed.chain_at(applied));
         let (promised, looked) = (AtomicU64::new(0), Mutex::default());
@@ -120,7 +122,7 @@ impl Sees {
 }
 
 impl Sees {
-    /// R4: what others rely on survives if the power goes right now.
+    /// Checks R4: the promised state would survive an immediate power cut.
     fn keeps(&self, promise: Promise) -> bool {
         let number = self.promised.fetch_add(1, Ordering::Relaxed);
         let changes = self.disks.each_ref().map(SimDisk::changes);
@@ -132,7 +134,7 @@ impl Sees {
                 return true;
             }
             let copies = self.disks.each_ref().map(|disk| disk.as_synced().backend());
-            // Files that cannot be opened keep nothing.
+            // Files that cannot be opened hold no durable state.
             *looked = Looked { changes, kept: Kept::of(copies).ok() };
         }
         seen(&self.seen).promises += 1;
@@ -144,7 +146,7 @@ impl Watch for Sees {
     fn applied(&self, index: u64, requests: &[Request], replies: &[Reply], log: &ControlLog) {
         let mut chain = self.chain();
         for request in requests {
-            // What was proposed can be written down: it was sent.
+            // Encoding cannot fail, because the request was already sent over the network.
             for part in codec::encode(0, request).unwrap_or_default().chunks(8) {
                 let mut word = [0; 8];
                 word[..part.len()].copy_from_slice(part);
@@ -153,11 +155,11 @@ impl Watch for Sees {
         }
         *chain = mix64(*chain ^ index);
         if index == 0 {
-            // The cluster's founding, which each node has.
+            // The bootstrap entry, which every node has.
             *chain = 0;
             return;
         }
-        // Whatever the term, it is not applied before it is stored.
+        // An entry must be durable before it is applied, regardless of its term.
         self.promises(Promise::Log { term: u64::MAX, index });
         let mut all = seen(&self.seen);
         all.note(self.node, What::Applied { index, chain: *chain });

@@ -1,5 +1,5 @@
-//! The cluster comes about, as it does in production: the first node founds it, the others ask it
-//! for ids and are taken in.
+//! Forms the cluster as in production: the first node bootstraps it, and the others request IDs and
+//! join.
 
 use super::seen::seen;
 use super::{Due, InProcess, actuators};
@@ -15,21 +15,20 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::lock;
 
-/// When setting up is given up.
+/// Timeout of each setup step.
 const GIVES_UP: Micros = 120 * SECOND;
 
-/// For one command to be agreed on.
 const AGREES: Duration = Duration::from_secs(10);
 
-/// Threats that analysts speak of, at most.
+/// Maximum number of findings that analysts triage.
 const THREATS: u32 = 256;
 
 impl InProcess {
-    /// Founds the cluster, and waits until it is whole.
+    /// Bootstraps the cluster and waits until it is fully formed.
     pub(super) fn set_up(&mut self) -> Result<(), String> {
         self.boot(0);
         self.wait("the first node founds a cluster", |world| world.acting_in_all() > 0)?;
-        // One after the other has its id before the next one asks, so that ids follow places.
+        // Nodes join one at a time, so that IDs follow plan order.
         for at in 1..self.hosts.len() {
             self.boot(at);
             self.wait("a node gets its id", |world| world.hosts[at].id.is_some())?;
@@ -76,7 +75,8 @@ impl InProcess {
         self.acting.iter().sum()
     }
 
-    /// Whether all nodes are members, all voters vote, and all workloads have an owner that acts.
+    /// Returns whether all nodes are members, all voters vote and every workload has an active
+    /// owner.
     fn is_whole(&self) -> bool {
         let plan = &self.common.plan;
         let voters = plan.nodes.iter().filter(|n| n.voter).count().max(1);
@@ -91,7 +91,8 @@ impl InProcess {
         self.acting_in_all() == WORKLOADS && self.hosts.iter().all(knows)
     }
 
-    /// Three bundles that all nodes have, as [`crate::world`] begins with.
+    /// Registers three bundles that are ready on all nodes, matching the initial state of
+    /// [`crate::world`].
     fn bundles(&mut self) -> Result<(), String> {
         let evidence = || threat::Text::from("a trial");
         for bundle in 1..=3u8 {
@@ -121,18 +122,18 @@ impl InProcess {
         self.wait("bundles are known", |_| done.load(relaxed))
     }
 
-    /// Has a command done by the cluster, some time.
+    /// Proposes a command in the background.
     pub(super) fn order(&mut self, command: Command) {
         let ask = ControlRequest::Propose(Box::new(self.request(command)));
         let fabric = Arc::clone(&self.clients.fabric);
         let all: Vec<String> = self.common.plan.nodes.iter().map(|n| n.name.clone()).collect();
         self.clients.runtime.spawn(async move {
-            // Whether it was done is seen in the log.
+            // The log shows whether the command was committed.
             let _ = control::ask_leader(&fabric, &all, &ask, AGREES).await;
         });
     }
 
-    /// Threats that nodes found, and tell each other of.
+    /// Seeds the nodes with findings, which they then replicate to each other.
     fn threats(&self) -> Vec<Record> {
         let keys = self.common.plan.workloads.iter().map(|w| w.keys).max().unwrap_or_default();
         let mut all = Vec::new();
@@ -144,7 +145,7 @@ impl InProcess {
             all.push(record.clone());
             let Some(part) = self.hosts[at].told.part() else { continue };
             self.hosts[at].spawn(async move {
-                // What is not taken is not known, and words on it are refused.
+                // If this fails, the finding stays unknown and triage updates to it are refused.
                 let _ = part.replication.fold(vec![record]).await;
             });
         }

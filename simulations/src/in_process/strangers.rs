@@ -1,4 +1,4 @@
-//! Strangers knock at the doors of nodes.
+//! Connection attempts by unauthenticated peers.
 
 use super::InProcess;
 use super::host::{CLUSTER, Common};
@@ -11,10 +11,10 @@ use crate::strangers::{EVERY, Known, Strangers, enters};
 use cluster::fabric::{Error, Transport};
 use std::sync::Arc;
 
-/// Those who know the cluster and its authority; nobody where it has none.
+/// Creates the unauthenticated peers. Returns `None` if the cluster runs without certificates.
 ///
 /// # Errors
-/// When a certificate cannot be made.
+/// Fails if a certificate cannot be issued.
 pub fn strangers(common: &Common) -> Result<Option<Strangers>, Error> {
     let Trust::Shown(shown) = &common.trust else { return Ok(None) };
     let known = Known {
@@ -30,7 +30,7 @@ pub fn strangers(common: &Common) -> Result<Option<Strangers>, Error> {
 }
 
 impl InProcess {
-    /// One of them knocks at one of the nodes. When the next one does.
+    /// Makes one connection attempt to one of `nodes`. Returns the delay until the next one.
     pub(super) fn knock(&mut self, nodes: &[usize]) -> Micros {
         let next = self.strangers.as_mut().and_then(|strangers| strangers.next(nodes));
         let Some((node, way, fabric)) = next else { return EVERY };

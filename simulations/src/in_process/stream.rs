@@ -1,4 +1,4 @@
-//! Connections of the simulated net, as the fabric sees them.
+//! Adapts the simulated network to the transport's stream, connector and listener traits.
 
 use super::net::{Opening, Shared};
 use cluster::BoxFuture;
@@ -12,10 +12,10 @@ use std::task::{Context, Poll};
 use threat::lock;
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 
-/// A side of a connection.
+/// One end of a connection.
 struct End {
     net: Shared,
-    /// The way on which it writes.
+    /// The outgoing pipe.
     out: u64,
 }
 
@@ -54,11 +54,11 @@ impl AsyncWrite for End {
     }
 }
 
-/// Connects from a host.
+/// Opens connections from one host.
 pub struct From {
     pub net: Shared,
     pub host: usize,
-    /// Hosts by the address at which they listen.
+    /// Host indices, by listen address.
     pub addresses: Arc<BTreeMap<String, usize>>,
 }
 
@@ -68,7 +68,7 @@ impl Transport for From {
             let unknown = || Error::new(ErrorKind::NotFound, format!("no host is {address}"));
             let to = *self.addresses.get(address).ok_or_else(unknown)?;
             let out = lock(&self.net).open(self.host, to);
-            // From here on it is closed when nobody waits any more.
+            // From here on, dropping the future closes the connection.
             let end = End { net: Arc::clone(&self.net), out };
             poll_fn(|cx| match lock(&self.net).opening(out, cx.waker()) {
                 Opening::Waits => Poll::Pending,
@@ -81,7 +81,7 @@ impl Transport for From {
     }
 }
 
-/// Takes the connections to a host.
+/// Accepts connections on one host.
 pub struct At {
     pub net: Shared,
     pub host: usize,

@@ -1,4 +1,4 @@
-//! The world itself.
+//! Tests of the in-process world itself.
 
 use super::*;
 use crate::experiment::Experiment;
@@ -57,7 +57,7 @@ fn a_cluster_without_faults_holds_what_it_promises() {
 fn the_same_plan_gives_the_same_run() {
     let text = format!("{SMALL}{EVENTS}{FAULTS}{KILL}");
     let first = judged(&text, 3);
-    // Beside another one: what all runs in a program share must not matter.
+    // Run next to another plan: process-wide state must not affect the result.
     let (second, other) = std::thread::scope(|scope| {
         let other = scope.spawn(|| judged(&text, 4));
         (judged(&text, 3), other.join().unwrap())
@@ -156,7 +156,7 @@ fn rules_decide_while_detectors_hang_and_detectors_when_they_are_back() {
     assert_eq!(by(Source::Rules, 0, 4 * SECOND), 0, "all detectors answer");
 }
 
-/// Closed threats are collected after three seconds.
+/// Closed findings are garbage-collected after three seconds.
 const COLLECTING: &str = r#"
 [tuning]
 consensus = [50000, 200000, 400000]
@@ -179,7 +179,7 @@ fn closed_threats_that_are_removed_are_noted() {
 
 #[test]
 fn a_sync_that_is_left_out_is_seen_at_the_first_promise() {
-    // With an election, in which votes are given.
+    // The faults cause an election, so votes are cast.
     let experiment = Experiment::parse(&format!("{SMALL}{FAULTS}")).unwrap();
     for mutant in ["JournalNotSynced", "VoteNotStored"] {
         let mut plan = expand(&experiment, 1);

@@ -1,4 +1,4 @@
-//! How hosts know each other: by certificates, as in production, or by what they say.
+//! Peer authentication: mutual TLS as in production, or a plaintext exchange of identities.
 
 use super::host::CLUSTER;
 use crate::plan::{Action, Plan, PlannedFault};
@@ -11,35 +11,35 @@ use std::sync::Arc;
 use std::time::SystemTime;
 use tokio::io::{AsyncReadExt, AsyncWriteExt, BufReader};
 
-/// Bytes that are read at once where there is no TLS, which has a buffer of its own: most frames.
+/// Read buffer size without TLS, which has its own buffer. Most frames fit.
 const READ: usize = 1 << 10;
 
-/// What hosts need to trust each other.
+/// The way in which hosts authenticate each other.
 pub enum Trust {
-    /// Certificates and TLS.
+    /// Mutual TLS.
     Shown(Box<Shown>),
-    /// Each is who it says. A sixth of a run's time is TLS, which has nothing to do where nobody
-    /// lies and no certificate changes.
+    /// Each peer's claimed identity is trusted. TLS costs a sixth of the run time and tests nothing
+    /// unless there are intruders or certificate rotations.
     Told,
 }
 
-/// Certificates: of the nodes and clients of the cluster, and of another one.
+/// The CAs of this cluster and of another one, and the credentials of all hosts.
 pub struct Shown {
     pub authority: authority::Made,
-    /// That of another cluster, which is believed, too: its nodes are no members all the same.
+    /// The CA of another cluster. It is trusted too, but its nodes are still not members.
     pub other: authority::Made,
-    /// When both were founded, by the host's clock: certificates are looked at by it.
+    /// Creation time of both CAs on the real clock, against which certificates are validated.
     pub founded: SystemTime,
-    /// Certificates of both.
+    /// Both CA certificates, as PEM.
     pub believed: String,
     credentials: Vec<Credentials>,
 }
 
 impl Trust {
-    /// What the faults of a plan ask for.
+    /// Picks the mode that the plan's faults require.
     ///
     /// # Errors
-    /// When a certificate cannot be made.
+    /// Fails if a certificate cannot be issued.
     pub fn new(plan: &Plan) -> Result<Self, Error> {
         let tries = |fault: &PlannedFault| {
             matches!(fault.action, Action::Strangers(_) | Action::NewCertificates(_))
@@ -58,10 +58,10 @@ impl Trust {
         Ok(Self::Shown(Box::new(shown)))
     }
 
-    /// The fabric of a host.
+    /// Builds the transport for host `at`.
     ///
     /// # Errors
-    /// When its name is none.
+    /// Fails if the host's name is not a valid identity.
     pub fn fabric(
         &self,
         plan: &Plan,
@@ -77,10 +77,10 @@ impl Trust {
 }
 
 impl Shown {
-    /// Another certificate of a host, with another key.
+    /// Issues a new certificate and key for host `at`.
     ///
     /// # Errors
-    /// When it cannot be made.
+    /// Fails if the certificate cannot be issued.
     pub fn issue(&self, plan: &Plan, at: usize) -> Result<Credentials, Error> {
         let (now, life) = (SystemTime::now(), authority::CERTIFICATE_LIFE);
         let made = authority::issue(&self.authority.key, &identity(plan, at)?, now, life)?;
@@ -88,7 +88,7 @@ impl Shown {
     }
 }
 
-/// Who a host is: a node, or after them the clients.
+/// Returns the identity of a node, or of the client host if `at` is past the last node.
 fn identity(plan: &Plan, at: usize) -> Result<Identity, Error> {
     match plan.nodes.get(at) {
         Some(node) => Identity::node(CLUSTER, &plan.regions[node.region], &node.name),
@@ -96,13 +96,13 @@ fn identity(plan: &Plan, at: usize) -> Result<Identity, Error> {
     }
 }
 
-/// Says who it is and believes what the other side says.
+/// A handshake that exchanges identities without verifying them.
 struct Says(Identity);
 
 impl Says {
     async fn say(&self, stream: &mut BoxStream) -> Result<(), Error> {
         let name = self.0.to_string();
-        // Parts of names are labels: a name is far shorter than a byte can tell.
+        // A name consists of a few labels, so its length always fits in a byte.
         let said = [&[name.len() as u8], name.as_bytes()].concat();
         Ok(stream.write_all(&said).await?)
     }

@@ -1,4 +1,4 @@
-//! How time goes on: what is due arrives, hosts have their turns, faults begin and end.
+//! The simulation loop: delivers segments, steps hosts, and starts and ends faults.
 
 use super::net::{LAG, TICK, Wakes};
 use super::seen::seen;
@@ -9,7 +9,7 @@ use std::sync::atomic::Ordering;
 use threat::lock;
 
 impl InProcess {
-    /// Goes on by one tick: what is due arrives, then each process has its turn.
+    /// Advances the simulation by one tick.
     pub(super) fn tick(&mut self) {
         self.now += TICK;
         let began = seen(&self.common.seen).began.unwrap_or_default();
@@ -21,7 +21,8 @@ impl InProcess {
             let fatal = told.fatal.swap(false, Ordering::Relaxed);
             if self.hosts[at].is_up() && (fatal || failed.is_some()) {
                 let full = self.hosts[at].disks.were_full();
-                // Where it ended since there was no room, a sync that is to fail has still to.
+                // If the node exited because its disk was full, an injected fsync failure is still
+                // pending.
                 let restart = match full {
                     true => self.faults.disk_restart.get(&at).copied(),
                     false => self.faults.disk_restart.remove(&at),
@@ -45,16 +46,17 @@ impl InProcess {
         }
     }
 
-    /// Whether a node has reason to end by itself: its disk has wrong bits, it was removed, or the
-    /// cluster has not taken it in yet.
+    /// Returns whether a node may exit on its own: its disk is corrupted, it was removed, or it has
+    /// not joined the cluster yet.
     fn may_end(&self, at: usize) -> bool {
         let id = lock(&self.hosts[at].told.id);
         self.faults.bad_disks.excuses(at) || id.is_none()
     }
 
-    /// What is due arrives, and hosts have their turns: up to now when something arrives for them,
-    /// when something looks at them and when they had none for long, and then one more if something
-    /// did arrive.
+    /// Delivers due segments and steps the hosts.
+    ///
+    /// A host is stepped up to `now` if a segment arrives for it, a scheduled event is due, or it
+    /// has been idle for too long. A host that received a segment is then stepped one more tick.
     fn turns(&mut self, now: Micros) {
         let looked = self.due.first_key_value().is_some_and(|((at, _), _)| *at <= self.now);
         let mut all = Wakes::new(self.hosts.len() + 1);
@@ -63,7 +65,7 @@ impl InProcess {
             all.current.fill(true);
         }
         loop {
-            // Apart, so that the net is not locked while a host has its turn.
+            // A separate statement, so that the network is not locked while a host runs.
             let late = lock(&self.common.net).advance(now, &mut all);
             let Some(late) = late else { break };
             self.turn(late, now);
@@ -74,7 +76,7 @@ impl InProcess {
         }
     }
 
-    /// The turn of a node, or of the clients, whose place is after them.
+    /// Steps a node, or the client host if `at` is past the last node.
     fn turn(&mut self, at: usize, to: Micros) {
         match self.hosts.get_mut(at) {
             Some(host) => host.step(to, &self.common.net),

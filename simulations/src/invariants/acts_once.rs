@@ -1,4 +1,4 @@
-//! P1: an actuator has each effect of a run once at most, and none before a person agreed.
+//! P1: each action of a playbook run takes effect at most once, and only after approval.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::Deed::{Block, Ticket};

@@ -1,4 +1,4 @@
-//! R7: models that do worse than those before them are taken back without a person.
+//! R7: models that perform worse than their predecessors are rolled back automatically.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,9 +1,8 @@
-//! R5, R6: a verdict comes from a bundle that its region used when the event was on its way, or had
-//! used until a lease before.
+//! R5, R6: a verdict comes from the bundle that was active in its region when the event was
+//! dispatched, or at most one lease duration earlier.
 //!
-//! A node hears of an activation as it hears of everything in the log; one that hears nothing loses
-//! its leases and judges nothing more. So a bundle that was replaced cannot judge for longer than a
-//! lease after that.
+//! Nodes learn of activations through the control log. A node that is cut off from the log loses
+//! its leases and stops scoring, so a replaced bundle stays in use for at most one lease.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;
@@ -21,7 +20,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &Case<'_>) -> Finding {
     let lease = Terms::default().lapse().as_micros() as Micros;
-    // By region: bundles with the time until which each was in use.
+    // The active bundle of each region, and the time at which each earlier one was replaced.
     let mut current: BTreeMap<usize, (u64, u64)> = BTreeMap::new();
     let mut until: BTreeMap<(usize, u64), Micros> = BTreeMap::new();
     let mut checked = 0;

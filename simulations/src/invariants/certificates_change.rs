@@ -1,4 +1,4 @@
-//! A2: a node whose certificate is changed goes on taking part.
+//! A2: a node remains a working cluster member after its certificate is rotated.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;
@@ -29,7 +29,7 @@ fn check(case: &Case<'_>) -> Finding {
     let settled = case.settled();
     let last = applied.values().copied().max().unwrap_or_default();
     for (node, (before, at)) in &changed {
-        // Where nothing was agreed on since, nothing can be applied.
+        // If nothing was committed since the rotation, there is nothing to apply.
         let fine = last <= *before || applied.get(node).is_some_and(|applied| applied > before);
         if settled.contains(node) && !fine {
             let what = format!("node {node} applied nothing after its certificate was changed");

@@ -1,4 +1,4 @@
-//! C1, C3: nodes that can talk know the same threats soon after the links were mended.
+//! C1, C3: connected nodes converge on the same findings soon after the links heal.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Entry, What};
@@ -15,13 +15,13 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &Case<'_>) -> Finding {
     if case.plan.links.iter().flatten().any(|link| link.loss > 0.0) {
-        // Where messages get lost all the time, what was written last may still be on its way.
+        // With permanent packet loss, the last updates may still be in flight.
         return Finding::Held(0);
     }
     if !case.spreads() {
         return Finding::Held(0);
     }
-    // Who comes back late brings what it alone knows, and the others get it from each other.
+    // A node that returns late may bring updates that have no time to spread.
     let comes = |e: &&Entry| matches!(e.what, What::Up | What::Resumed);
     let last = case.journal.entries.iter().rev().find(comes).map(|e| e.at);
     if last.is_some_and(|last| last + case.bound > case.plan.end()) {
@@ -35,7 +35,8 @@ fn check(case: &Case<'_>) -> Finding {
             continue;
         }
         checked += 1;
-        // Nodes of which one has not read of a new floor yet differ by what is below it.
+        // Compare only nodes with the same GC floor. Others differ by the findings between their
+        // floors.
         let (first, before) = *known.entry(floor).or_insert((digest, at));
         if first != digest {
             let what = format!("two nodes know different threats, the second {threats}");

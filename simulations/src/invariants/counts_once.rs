@@ -1,4 +1,4 @@
-//! C5: threats count each event once, however often it was told or judged.
+//! C5: findings count each event once, however often it is replicated or scored.
 
 use super::{Case, Finding, Invariant};
 use crate::experiment::World;
@@ -17,13 +17,14 @@ pub(super) const INVARIANT: Invariant = Invariant {
 fn check(case: &Case<'_>) -> Finding {
     let mut judged: BTreeMap<(Option<u32>, bool, u32), BTreeSet<u64>> = BTreeMap::new();
     let mut counted: BTreeMap<(Option<u32>, u32), u64> = BTreeMap::new();
-    // Of what a simulated node judged and did not write down before it ended there is no entry.
+    // A virtual node can count a verdict and crash before the verdict is journaled.
     let slack = if case.plan.world == World::InProcess { 0 } else { in_flight(case) };
     let mut checked = 0;
     for (at, entry) in case.entries() {
         match entry.what {
             What::Verdict(verdict) if verdict.threat => {
-                // Real nodes have threats of several kinds for a host, whatever it is known for.
+                // Real nodes have several finding classes per host, which do not map to the ground
+                // truth.
                 let known_bad =
                     case.plan.world != World::InProcess && verdict.truth == Truth::KnownBad;
                 for (host, known_bad) in [(Some(verdict.host), known_bad), (None, false)] {
@@ -61,9 +62,11 @@ fn check(case: &Case<'_>) -> Finding {
     Finding::Held(checked)
 }
 
-/// Events of each source that were acknowledged some time ago, and a threat to whoever judged them.
-/// All real nodes count them in the end, unless a disk was lost or closed threats were removed.
-/// They may count one twice, where two owners took it for different threats.
+/// Returns a lower bound on each source's verdict count: the events that were acknowledged at least
+/// one bound before the end and flagged by every node that scored them.
+///
+/// All real nodes eventually count these, unless a disk was lost or closed findings were collected.
+/// An event may be counted twice if two owners attributed it to different findings.
 fn certain(case: &Case<'_>) -> BTreeMap<u32, u64> {
     if case.plan.world != World::InProcess {
         return BTreeMap::new();
@@ -98,12 +101,13 @@ fn certain(case: &Case<'_>) -> BTreeMap<u32, u64> {
     certain
 }
 
-/// Events that may have been folded and not noted, since a node ended in between.
+/// Returns the number of events that may have been counted but not journaled because a node crashed
+/// in between.
 fn in_flight(case: &Case<'_>) -> u64 {
     let ends = |what: &What| matches!(what, What::Down);
     let downs = case.journal.entries.iter().filter(|e| ends(&e.what)).count() as u64;
     let batch = case.plan.workloads.iter().map(|w| u64::from(w.batch)).max().unwrap_or(1);
-    // What is under way at the very end, too.
+    // One more batch may be in flight at the end of the run.
     (downs + 1) * batch
 }
 
@@ -144,7 +148,7 @@ mod tests {
             bench.at(60_000_000).note(None, What::Heals { core: vec![0] });
             bench.at(75_000_000).note(0, counted).note(0, knows).check(&INVARIANT)
         };
-        // The fourth was not acknowledged: it may be lost.
+        // The fourth event was not acknowledged, so it may be lost.
         assert_eq!([1, 2, 3, 4].map(|n| counted(n).held()), [false, true, true, false]);
     }
 }

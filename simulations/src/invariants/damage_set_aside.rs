@@ -1,4 +1,5 @@
-//! M3: of a damaged log every whole record is judged, and every other one is set aside and counted.
+//! M3: every intact record of a corrupted log is scored, and every other one is quarantined and
+//! counted.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;
@@ -15,7 +16,7 @@ fn check(case: &Case<'_>) -> Finding {
     let mut logs = 0;
     for (at, entry) in case.entries() {
         if let What::Damaged { records, whole, judged, aside } = entry.what {
-            // What was cut off may still be a record.
+            // A truncated record may still parse.
             if judged < whole || judged + aside != records {
                 let what = format!(
                     "of {records} records {whole} were whole; {judged} judged, {aside} set aside"

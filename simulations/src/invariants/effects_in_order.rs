@@ -1,6 +1,7 @@
-//! O1: no two owners act for one workload. What is judged is not who thinks that it owns, but what
-//! is done: effects begin in the order of their epochs, and a receiver that knows epochs lets none
-//! through that is lower than one before.
+//! O1: no two owners act for one workload.
+//!
+//! The check looks at effects rather than at beliefs about ownership: effects start in epoch order,
+//! and a fencing receiver never accepts an epoch lower than one it has seen.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

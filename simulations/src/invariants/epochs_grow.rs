@@ -1,4 +1,4 @@
-//! R6: no epoch is given out twice, and each is greater than all before it.
+//! R6: epochs are unique and strictly increasing.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,4 +1,4 @@
-//! E3: a node judges the events of one source and workload in the source's order.
+//! E3: a node scores the events of one source and workload in source order.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,4 +1,4 @@
-//! E1: whatever was acknowledged to a sender has a verdict, and the ledger that says so survives.
+//! E1: every acknowledged event has a verdict, and its ledger entry survives.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Done, Operation, What};
@@ -45,7 +45,7 @@ fn check(case: &Case<'_>) -> Finding {
             _ => {}
         }
     }
-    // Two disks that are gone may have been all that had it.
+    // Two lost disks, or one in a single-node region, may have held the only copies.
     let alone = (0..case.plan.regions.len())
         .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
     if reborn > usize::from(!alone) {

@@ -1,5 +1,5 @@
-//! D1: detection goes on when the learned detectors do not: what a rule knows is always found, and
-//! nothing waits for voters for long.
+//! D1: detection continues when the learned detectors fail. Events that match a rule are always
+//! flagged, and no event waits long for detectors.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Truth, What};

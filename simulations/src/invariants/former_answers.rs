@@ -1,4 +1,4 @@
-//! T2: what an actor said before it ended counts for nothing once it is known to have ended.
+//! T2: a reply from an actor is ignored once that actor is known to have exited.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

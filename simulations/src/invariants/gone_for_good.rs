@@ -1,4 +1,5 @@
-//! C6: closed threats go only once all who count know of it, and do not come back.
+//! C6: a closed finding is garbage-collected only after all relevant nodes know that it is closed,
+//! and is never resurrected.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,5 +1,5 @@
-//! E2: an event that comes again is known by its offset: a node judges it once in one life, and
-//! again at all only where its workload changed owners or a node lost what it had written.
+//! E2: redelivered events are deduplicated by offset. A node scores an event at most once per
+//! incarnation, so rescoring happens only after an ownership change or a crash.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

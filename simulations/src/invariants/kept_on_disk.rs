@@ -1,5 +1,5 @@
-//! E4: what was acknowledged to a sender is on a disk, and is counted there once. Nodes that have
-//! copies of the same verdicts say the same of them.
+//! E4: every acknowledged event is stored on a disk and counted exactly once, and replicas of the
+//! same verdicts agree.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Done, Operation, What};
@@ -50,7 +50,7 @@ fn check(case: &Case<'_>) -> Finding {
             }
         }
     }
-    // Two disks that are gone, or the one of a region, may have been all that had it.
+    // Two lost disks, or one in a single-node region, may have held the only copies.
     let alone = (0..case.plan.regions.len())
         .any(|region| case.plan.nodes.iter().filter(|n| n.region == region).count() < 2);
     let may_lack = reborn > usize::from(!alone);
@@ -71,28 +71,31 @@ fn check(case: &Case<'_>) -> Finding {
     Finding::Held(checked)
 }
 
-/// Verdicts on a disk, of one source and workload.
+/// A ledger range of one source and workload on one disk.
 #[derive(Clone, Copy, Debug, PartialEq)]
 struct Range {
     start: u64,
     end: u64,
     events: u64,
-    /// Its entry in the journal.
+    /// Index of the journal entry.
     at: usize,
 }
 
-/// Verdicts up to an offset, counted from the first of all offsets that ranges tie together.
+/// The number of verdicts up to an offset, counted from `from`, the lowest offset connected to it
+/// by ranges.
 #[derive(Clone, Copy, Debug)]
 struct Counted {
     from: u64,
     events: i64,
 }
 
-/// What disks say together of one source and workload, by offset; the range that does not fit.
+/// Combines all disks' ranges for one source and workload into cumulative counts by offset. Returns
+/// the first inconsistent range as the error.
 ///
-/// Who asks again after an answer was lost may have more to send by then. So a later owner, which
-/// has no copy of what the former one judged, judges the same events within another range: two
-/// ranges that overlap are no two verdicts. They have to agree on each offset that both lead to.
+/// A client that retries after a lost response may have more data to send by then. A later owner
+/// without the previous owner's verdicts then scores the same events as part of a different range.
+/// Overlapping ranges therefore do not imply duplicates, but they must agree on the count at every
+/// shared offset.
 fn counted(ranges: &[Range]) -> Result<BTreeMap<u64, Counted>, Range> {
     let mut ties: BTreeMap<u64, Vec<(u64, i64, Range)>> = BTreeMap::new();
     for range in ranges {
@@ -124,8 +127,8 @@ fn counted(ranges: &[Range]) -> Result<BTreeMap<u64, Counted>, Range> {
     Ok(counts)
 }
 
-/// How many verdicts there are up to an offset, at least and at most: of ranges that overlap and
-/// have no offset in common nobody can say how many events are in both.
+/// Returns lower and upper bounds on the number of verdicts up to `end`. The size of an overlap is
+/// unknown if the ranges share no offset.
 fn upto(counts: &BTreeMap<u64, Counted>, end: u64) -> (i64, i64) {
     let mut tied: BTreeMap<u64, (u64, i64)> = BTreeMap::new();
     for (offset, counted) in counts.range(..=end) {
@@ -158,10 +161,10 @@ mod tests {
         bench.op(1, ask, Done::Judged);
         bench.note(0, kept(3, 0, 8, 5));
         assert!(!bench.check(&INVARIANT).held(), "three are lost");
-        // Copies count once, and so does what was not acknowledged: never.
+        // Replicas count once, and unacknowledged events not at all.
         bench.note(1, kept(3, 0, 8, 5)).note(1, kept(4, 0, 8, 3)).note(2, kept(4, 8, 16, 2));
         assert_eq!(bench.check(&INVARIANT), Finding::Held(8));
-        // Nor does what another owner judged again, with more behind it or less.
+        // Events that another owner rescored in a longer or shorter range do not count again.
         bench.note(2, kept(4, 0, 4, 2)).note(0, kept(3, 0, 12, 5));
         assert_eq!(bench.check(&INVARIANT), Finding::Held(8));
         bench.note(2, kept(4, 4, 8, 3));

@@ -1,4 +1,4 @@
-//! D2: when the learned detectors can answer again, they decide again.
+//! D2: the learned detectors resume deciding once they have recovered.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Source, What};

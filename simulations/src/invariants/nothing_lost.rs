@@ -1,4 +1,4 @@
-//! R2: what was acknowledged is in the log of every node that is there at the end.
+//! R2: every acknowledged write is in the log of every node that is up at the end.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Done, Operation, What};

@@ -1,8 +1,8 @@
-//! R3: all nodes apply the same entries in the same order, and a term has one leader.
+//! R3: all nodes apply the same entries in the same order, and each term has at most one leader.
 //!
-//! The latter in virtual time alone, where consensus is as in Raft's paper. openraft's leaders are
-//! ordered by term and then by node: one that is elected in the term of another has the greater id,
-//! and takes its place as one of a later term would.
+//! The latter is checked only in the virtual world, which follows the Raft paper. openraft orders
+//! leaders by term and then by node ID, so a node with a higher ID can supersede a leader within
+//! the same term.
 
 use super::{Case, Finding, Invariant};
 use crate::experiment::World;

@@ -1,4 +1,4 @@
-//! O2: soon after what broke is mended, every workload has a node that may act for it.
+//! O2: soon after healing, every workload has an owner with a valid lease.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;
@@ -14,7 +14,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// Within this time work that moves has an owner again, also when it moves since a node failed.
+/// Maximum time that a workload may be without an owner during a handover, including a failover.
 const HANDED_OVER: Micros = 8 * SECOND;
 
 fn check(case: &Case<'_>) -> Finding {
@@ -29,7 +29,7 @@ fn check(case: &Case<'_>) -> Finding {
     let mut acts = vec![0; case.plan.nodes.len()];
     let mut still = vec![false; case.plan.nodes.len()];
     let (mut most, mut last) = (0, healed);
-    // Since when some have none again.
+    // The start of the current period with unowned workloads, and the number still owned.
     let mut lacks: Option<(Micros, u32)> = None;
     for (_, entry) in case.entries() {
         if entry.at > healed {
@@ -65,10 +65,10 @@ fn check(case: &Case<'_>) -> Finding {
     Finding::broken(deadline, what, [])
 }
 
-/// Time beyond the bound until failures can be agreed on. Voters that lost their disks say nothing
-/// any more, so that a majority may need one that was started when all was mended. It counts once
-/// the others have heard it for some beats, and the leader waits once more after that, in case
-/// others come.
+/// Returns the extra time needed to commit node failures after voters have lost their disks.
+///
+/// The quorum may then depend on a voter that only started at healing. That voter counts after a
+/// few heartbeats, and the leader then waits once more in case others return.
 fn gathering(case: &Case<'_>, healed: Micros) -> Micros {
     let votes = |who: Option<u32>| {
         who.and_then(|who| case.plan.nodes.get(who as usize)).is_some_and(|node| node.voter)
@@ -84,9 +84,11 @@ fn gathering(case: &Case<'_>, healed: Micros) -> Micros {
     if lost && started { QUIET.as_micros() as Micros } else { 0 }
 }
 
-/// Time after healing until failures can be agreed on where links fell silent again and again
-/// before, and no voter can be spared: until enough of them believe each other, and have said so
-/// with their next beat, the leader moves nothing. It waits once more then, and has its round.
+/// Returns the time after healing that is needed to commit node failures when links flapped and no
+/// voter can be spared.
+///
+/// The leader moves no workloads until enough voters trust each other again and have reported so in
+/// a heartbeat. It then waits one quiet period and runs a round.
 pub(super) fn believed(case: &Case<'_>) -> Micros {
     let owed = case.entries().find_map(|(_, entry)| match entry.what {
         What::Owed(beats) => Some(beats),

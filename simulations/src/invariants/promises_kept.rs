@@ -1,5 +1,5 @@
-//! R4: what others rely on is on the disk before it is said: a vote, and a log up to an index.
-//! Where a node says it, its disks are looked at as they would be found after a power cut.
+//! R4: votes and log entries are durable before they are acknowledged. At each acknowledgement, the
+//! node's disks are inspected as they would be after a power cut.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

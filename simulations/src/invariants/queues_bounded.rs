@@ -1,4 +1,4 @@
-//! M1: no queue is ever longer than its limit.
+//! M1: no queue ever exceeds its limit.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,9 +1,9 @@
-//! R1: what was written is read; nobody reads what is older than what was acknowledged before.
+//! R1: the control log is linearizable.
 //!
-//! Each value is written once, and the log's order is the order of the writes, so that a witness
-//! is known and checking takes one pass: an operation that began after another had ended must lie
-//! after it in the log. (Horn, Kroening: "Faster linearizability checking via
-//! P-compositionality", FORTE 2015, has the general case.)
+//! Each value is written once and the log orders the writes, so the linearization is known and one
+//! pass suffices: an operation that started after another completed must follow it in the log. For
+//! the general case, see Horn and Kroening, "Faster linearizability checking via
+//! P-compositionality", FORTE 2015.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Done, Operation, What};
@@ -29,7 +29,7 @@ fn check(case: &Case<'_>) -> Finding {
             }
         }
     }
-    // The greatest index that was acknowledged so far, and the entry that did.
+    // The highest acknowledged log index so far, and the journal entry that acknowledged it.
     let mut floor = (0, 0);
     let mut open: BTreeMap<u64, (usize, (u64, usize), &Operation)> = BTreeMap::new();
     let mut checked = 0;

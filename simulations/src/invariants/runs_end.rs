@@ -1,4 +1,5 @@
-//! P2: a run that was acknowledged comes to an end, and one that succeeded has done everything.
+//! P2: every acknowledged playbook run terminates, and a successful one has performed all its
+//! actions.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::Deed::{Block, Ticket};

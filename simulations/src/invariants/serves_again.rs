@@ -1,5 +1,5 @@
-//! X2: once a healthy core is there, every kind of operation succeeds again, whatever state the
-//! others are in. (TigerBeetle's simulator calls this its liveness mode.)
+//! X2: once a healthy core exists, every kind of operation succeeds again, regardless of the other
+//! nodes' state. TigerBeetle's simulator calls this liveness mode.
 
 use super::{Case, Finding, Invariant, one_owner};
 use crate::journal::{Done, Operation, What};
@@ -15,8 +15,8 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// How long before the end something has to be asked for to say anything: an answer may get lost on
-/// its way, and a client waits for five seconds before it asks again.
+/// Only operations that start at least this long before the deadline count. A response may be lost,
+/// and clients retry only after five seconds.
 const FAIR: Micros = 10 * SECOND;
 
 const fn kind(ask: &Operation) -> &'static str {
@@ -31,7 +31,7 @@ const fn kind(ask: &Operation) -> &'static str {
 fn check(case: &Case<'_>) -> Finding {
     let Some(healed) = case.healed() else { return Finding::Held(0) };
     let deadline = (healed + case.bound).min(case.plan.end());
-    // Until then some events may have no owner.
+    // Some workloads may have no owner until then.
     let owned = healed + one_owner::believed(case);
     let mut open = BTreeMap::new();
     let mut asked: BTreeMap<&str, (u64, usize)> = BTreeMap::new();
@@ -43,7 +43,7 @@ fn check(case: &Case<'_>) -> Finding {
                 let least = if matches!(ask, Operation::Judge { .. }) { owned } else { healed };
                 if entry.at > healed && entry.at.max(least) + FAIR <= deadline {
                     asked.entry(kind(ask)).or_insert((0, at)).0 += 1;
-                    // What went well before says nothing of what has just been asked.
+                    // An earlier success is no evidence for this operation.
                     succeeded.remove(kind(ask));
                 }
             }

@@ -1,4 +1,5 @@
-//! M2: what is offered is accepted or shed, and counted as such; what is done gives its room back.
+//! M2: every offered event is counted as accepted or shed, and finished batches release their
+//! capacity.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,4 +1,4 @@
-//! X1: no panic, no storm of events, no state that cannot be read again.
+//! X1: no panics, no event storms and no unreadable state.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;
@@ -13,7 +13,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
 
 fn check(case: &Case<'_>) -> Finding {
     for (at, entry) in case.entries() {
-        // What has an invariant of its own is told there.
+        // R4 violations are reported by their own checker.
         if let What::Broken { invariant, what } = &entry.what
             && *invariant != "R4"
         {

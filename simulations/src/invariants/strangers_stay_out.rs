@@ -1,4 +1,4 @@
-//! A1: who has no certificate of the cluster gets nothing from any node.
+//! A1: no node serves a peer that lacks a valid certificate for the cluster.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,11 +1,11 @@
-//! Journals by hand.
+//! Builds synthetic journals for checker tests.
 
 use super::{Case, Finding, Invariant};
 use crate::experiment::Experiment;
 use crate::journal::{Done, Journal, Judged, Operation, Responded, Source, Truth, What};
 use crate::plan::{MILLI, Micros, Plan, expand};
 
-/// A journal of three nodes in one region, for 75 seconds.
+/// A journal builder for a 75-second run of three nodes in one region.
 pub struct Bench {
     pub plan: Plan,
     journal: Journal,
@@ -51,7 +51,7 @@ impl Bench {
     }
 }
 
-/// Whether an invariant holds of a run of a playbook that had all the time it needs.
+/// Returns whether an invariant holds for a playbook run that had ample time to finish.
 pub fn holds_of(invariant: &Invariant, story: &[Responded]) -> bool {
     let mut bench = Bench::default();
     bench.plan.heal *= 10;
@@ -62,7 +62,7 @@ pub fn holds_of(invariant: &Invariant, story: &[Responded]) -> bool {
     bench.check(invariant).held()
 }
 
-/// A verdict on an event of source 1, about which there is nothing to say.
+/// Returns an unremarkable verdict for an event of source 1.
 pub const fn verdict(offset: u64) -> Judged {
     Judged {
         source: 1,

@@ -1,4 +1,4 @@
-//! T1: an actor that failed is back soon, and trees that were left alone are whole.
+//! T1: a failed actor restarts promptly, and undisturbed supervision trees match the declared tree.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::What;

@@ -1,4 +1,4 @@
-//! D3: the voters decide only where two of them answered.
+//! D3: the ensemble decides if and only if at least two of its voters responded.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Source, What};

@@ -1,4 +1,4 @@
-//! P3: effects go when a person asks for that and not before; of an undone run nothing is left.
+//! P3: effects are undone only on request, and an undone run leaves no effects behind.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::Deed::{Block, Ticket};
@@ -9,7 +9,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     id: "P3",
     says: "each run of a playbook is undone as asked",
     source: "docs/respond.md",
-    // A run that is stopped waits a minute for orders that may be under way.
+    // A stopped run waits a minute for action requests that may be in flight.
     bound: Some(Duration::from_secs(75)),
     check,
 };

@@ -1,4 +1,4 @@
-//! C4: what an analyst was told to be written is there at the end, or something newer.
+//! C4: every acknowledged triage update is present at the end, unless a newer one superseded it.
 
 use super::{Case, Finding, Invariant};
 use crate::journal::{Done, Operation, What};
@@ -16,7 +16,7 @@ pub(super) const INVARIANT: Invariant = Invariant {
     check,
 };
 
-/// By threat, up to which word it went.
+/// The latest triage stamp that was garbage-collected, by finding.
 #[derive(Default)]
 struct Gone(BTreeMap<ThreatId, Stamp>);
 
@@ -48,7 +48,7 @@ fn check(case: &Case<'_>) -> Finding {
                     return Finding::broken(entry.at, what, [at]);
                 }
                 if let Some((since, threat)) = asked.get(op) {
-                    // It was written before the answer came.
+                    // The write happened between the request and its response.
                     words.push((*since, at, *threat, *stamp, *node));
                 }
             }
@@ -64,7 +64,7 @@ fn check(case: &Case<'_>) -> Finding {
             _ => {}
         }
     }
-    // Where messages get lost all the time, what was said last may still be on its way to others.
+    // With permanent packet loss, the last updates may still be in flight.
     let loses = case.plan.links.iter().flatten().any(|link| link.loss > 0.0);
     let told_by = if loses { case.plan.end().saturating_sub(case.bound) } else { Micros::MAX };
     let empty = BTreeMap::new();
@@ -73,17 +73,17 @@ fn check(case: &Case<'_>) -> Finding {
         let writer = *node as u32;
         let gone = reborn.get(&writer).is_some_and(|lost| lost >= when);
         if gone || !nodes.contains(&writer) {
-            // It may have been nowhere else.
+            // The writer may have held the only copy.
             continue;
         }
         let spreads = case.spreads() && *when <= told_by;
         for node in nodes.iter().filter(|node| spreads || **node == writer) {
             let known = there.get(node).unwrap_or(&empty).get(threat);
             let fine = match known {
-                // What was removed for good may come back with what a node that was away knows, and
-                // not with what was said of it there.
+                // A returning node may reintroduce a collected finding without its later triage
+                // updates.
                 Some(known) => known >= stamp || removed.has(*threat, *stamp),
-                // Closed threats go for good, with all that was said of them before.
+                // A closed finding is collected together with its earlier updates.
                 None => removed.has(*threat, *stamp),
             };
             if !fine {
@@ -140,7 +140,7 @@ mod tests {
             bench.at(50_000_000).note(9, What::Asked { op: 1, ask: ASK });
             let done = Done::Handled { stamp: stamp(5), stands: true, node: 0 };
             let answered = What::Answered { op: 1, done };
-            // Its answer may be on its way while the disk is lost.
+            // The response may be in flight when the disk is lost.
             for (when, who, what) in [(at, 0, What::Reborn), (50_004_000, 9, answered)] {
                 bench.at(when).note(who, what);
             }

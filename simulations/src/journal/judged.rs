@@ -1,57 +1,52 @@
-//! Verdicts, as the harness sees them.
+//! Verdicts as recorded by the harness.
 
 use crate::plan::Micros;
 use serde::Serialize;
 
-/// Who decided on an event.
+/// The component that decided a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Source {
-    /// The voters.
+    /// The ensemble.
     Ml,
     /// The rules alone.
     Rules,
 }
 
-/// What an event is, as the harness made it.
+/// The true nature of a generated event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Truth {
-    /// Nothing bad.
     Benign,
-    /// A rule knows it.
+    /// Matches a rule.
     KnownBad,
-    /// Only learned detectors find it.
+    /// Flagged only by the learned detectors.
     Unusual,
 }
 
-/// A verdict, as it was written down by an owner.
+/// A verdict as produced by a workload's owner.
 #[derive(Clone, Copy, Debug, PartialEq, Serialize)]
 pub struct Judged {
-    /// Of which source.
     pub source: u32,
     /// Offset after the event.
     pub offset: u64,
-    /// Of which workload.
     pub workload: u32,
-    /// Under which epoch the node owned it.
+    /// The node's ownership epoch.
     pub epoch: u64,
-    /// When the event reached the node that took it in.
+    /// Time at which the event reached the ingesting node.
     pub taken: Micros,
-    /// When its owner let it in.
+    /// Time at which the owner admitted the event.
     pub dealt: Micros,
-    /// When its owner had decided.
+    /// Time at which the owner reached the verdict.
     pub decided: Micros,
-    /// Version of the bundle that judged.
+    /// Version of the bundle that scored the event.
     pub bundle: u64,
-    /// The host that it is about.
+    /// The host that the event concerns.
     pub host: u32,
-    /// What the event was.
     pub truth: Truth,
-    /// Voters that answered.
+    /// Number of ensemble voters that responded.
     pub voted: u32,
-    /// Who decided.
     pub by: Source,
-    /// Whether it was taken for a threat.
+    /// Whether the event was flagged as malicious.
     pub threat: bool,
 }

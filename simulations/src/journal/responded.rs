@@ -1,35 +1,35 @@
-//! What happens to runs of playbooks, as people and actuators see it.
+//! Playbook run events, as observed by users and integrations.
 
 use serde::Serialize;
 
-/// What the playbook of experiments does, in this order.
+/// The actions of the test playbook, in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Deed {
-    /// Blocks something at an actuator for which the same request again is the same block.
+    /// Blocks an address. The integration is idempotent.
     Block,
-    /// Opens a ticket at one that opens another for each request.
+    /// Opens a ticket. The integration opens a new one for every request.
     Ticket,
 }
 
-/// One thing that happened to a run.
+/// An event in a playbook run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Responded {
-    /// A node said that it has begun.
+    /// A node acknowledged the start of the run.
     Begun,
-    /// A person is about to approve it.
+    /// A user is about to approve the run.
     Approves,
-    /// A person is about to have it undone.
+    /// A user is about to request an undo.
     Undoes,
-    /// An actuator has a new effect of it.
+    /// An integration applied a new effect.
     Did(Deed),
-    /// And has it no more.
+    /// An integration removed an effect.
     Undid(Deed),
-    /// A node said that it succeeded.
+    /// A node reported success.
     Succeeded,
-    /// A node said that it failed, or was rejected.
+    /// A node reported failure or rejection.
     Failed,
-    /// A node said that all of it is undone.
+    /// A node reported that the run is fully undone.
     Undone,
 }

@@ -1,4 +1,4 @@
-//! From an experiment and a seed to a plan.
+//! Expands an experiment and a seed into a plan.
 
 use super::{
     Action, MILLI, Micros, Plan, PlannedFault, PlannedLink, PlannedNode, PlannedWorkload, SECOND,
@@ -12,17 +12,17 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 use threat::entropy::Rng;
 
-/// The way within a region: two racks of one building.
+/// The link within a region: two racks in one building.
 pub(super) const NEAR: PlannedLink = PlannedLink { delay: 150, jitter: 100, loss: 0.0 };
 
-/// The way between regions about which the file says nothing: two buildings of one city.
+/// The default link between regions: two buildings in one city.
 pub(super) const CITY: PlannedLink = PlannedLink { delay: 500, jitter: 200, loss: 0.0 };
 
 pub(super) fn micros(duration: Duration) -> Micros {
     duration.as_micros() as Micros
 }
 
-/// The plan of an experiment under a seed.
+/// Builds the plan for `experiment` and `seed`.
 pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     let mut rng = Rng::fork(seed, "plan");
     let swarm = experiment.swarm.as_ref();
@@ -69,7 +69,7 @@ pub fn expand(experiment: &Experiment, seed: u64) -> Plan {
     plan
 }
 
-/// Timeouts of consensus for the widest link, as a cluster would choose them.
+/// Picks the Raft timeouts for the slowest link, as a real cluster would.
 fn profile(links: &[Vec<PlannedLink>]) -> (Micros, Micros, Micros) {
     let widest = links.iter().flatten().map(|l| l.delay + l.jitter).max().unwrap_or_default();
     let of = |heartbeat, min, max| (heartbeat * MILLI, min * MILLI, max * MILLI);
@@ -118,12 +118,12 @@ fn workload(said: &Workload) -> PlannedWorkload {
     PlannedWorkload { kind, every: every(clients, rate), clients, batch, keys, zipf, mix, only }
 }
 
-/// Time between two operations of one of so many clients.
+/// Returns the interval between one client's operations, when `clients` clients share `rate`.
 pub(super) fn every(clients: u32, rate: Rate) -> Micros {
     (f64::from(clients) / rate.0 * SECOND as f64).max(1.0) as Micros
 }
 
-/// The nodes of a name: one node, or those of a region.
+/// Resolves a node or region name to node indices.
 fn named(plan: &Plan, name: &str) -> Vec<usize> {
     let fits = |node: &PlannedNode| node.name == name || plan.regions[node.region] == name;
     plan.nodes.iter().enumerate().filter(|(_, node)| fits(node)).map(|(at, _)| at).collect()

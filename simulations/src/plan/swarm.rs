@@ -1,6 +1,7 @@
-//! Faults drawn by seed: which families, which of each, when, whom and how hard. (Groce, Zhang,
-//! Eide, Chen, Regehr: "Swarm testing", ISSTA 2012: leaving features out of each run finds more
-//! than having all in every one.)
+//! Random fault generation: kinds, timing, targets and severity all derive from the seed.
+//!
+//! Each run omits a random subset of fault kinds, which finds more bugs than enabling all of them
+//! (Groce, Zhang, Eide, Chen and Regehr, "Swarm testing", ISSTA 2012).
 
 use super::{Action, MILLI, Micros, Plan, PlannedFault, SECOND, Scope, Tuning, When};
 use crate::experiment::{
@@ -9,14 +10,14 @@ use crate::experiment::{
 use std::time::Duration;
 use threat::entropy::Rng;
 
-/// Faults of one run at most, so that the system has time to get on between them.
+/// Maximum faults per run, so that the system can make progress between them.
 const MOST: usize = 24;
 
-/// How often a kind of faults of access is drawn, others in half of the runs: only with them
-/// connections of the in-process world need TLS, which is a sixth of the run's time.
+/// Probability of enabling each access fault, instead of the usual 0.5. Only these faults make the
+/// in-process world use TLS, which costs a sixth of the run time.
 const ACCESS: f64 = 0.15;
 
-/// A cluster of another size: regions and nodes as few as they come, too.
+/// Generates a random topology, down to a single node.
 pub(super) fn topology(rng: &mut Rng) -> Topology {
     const NAMES: [&str; 5] = ["ap", "eu", "sa", "uk", "us"];
     let regions = [1, 2, 3, 3, 5][rng.below(5)];
@@ -33,7 +34,7 @@ fn between(rng: &mut Rng, from: Micros, to: Micros) -> Micros {
     span.draw(rng).as_micros() as Micros
 }
 
-/// Adds faults to a plan.
+/// Adds random faults to a plan.
 pub(super) fn draw(swarm: &Swarm, plan: &mut Plan, rng: &mut Rng) {
     if swarm.buggify {
         plan.tuning = tuning(&plan.tuning, rng);
@@ -49,7 +50,7 @@ pub(super) fn draw(swarm: &Swarm, plan: &mut Plan, rng: &mut Rng) {
         .collect();
     let lanes = swarm.intensity.draw(rng);
     for lane in 0..lanes {
-        // The first seconds are for a steady state.
+        // Leave the first seconds for the steady state.
         let mut at = 5 * SECOND + between(rng, 10 * MILLI, 10 * SECOND);
         while at < plan.duration && plan.faults.len() < MOST {
             let Some(kind) = rng.pick(&kinds).copied() else { return };
@@ -72,15 +73,15 @@ pub(super) fn draw(swarm: &Swarm, plan: &mut Plan, rng: &mut Rng) {
     }
 }
 
-/// Clients that ask less, each kind of them by a lot of its own: what goes wrong in quiet hours has
-/// its chance, and a seed costs less.
+/// Lowers each workload's rate by an independent random factor. This exposes bugs that need quiet
+/// periods, and makes seeds cheaper.
 pub(super) fn loads(plan: &mut Plan, rng: &mut Rng) {
     for workload in &mut plan.workloads {
         workload.every <<= rng.below(4);
     }
 }
 
-/// What seldom comes by lot and has to be there often: some plans have it for certain.
+/// Adds important scenarios to some plans, because random sampling rarely produces them.
 pub(super) fn recipes(swarm: &Swarm, plan: &mut Plan, rng: &mut Rng) {
     let has = |family| swarm.enable.contains(&family);
     if has(Family::Access) && rng.chance(0.25) {
@@ -98,13 +99,13 @@ pub(super) fn recipes(swarm: &Swarm, plan: &mut Plan, rng: &mut Rng) {
     if has(Family::Storage) && has(Family::Load) && rng.chance(0.1) {
         slow_followers(plan, rng);
     }
-    // Often, since it shows something in one of three plans only.
+    // This one is frequent because only one in three such plans exposes anything.
     if has(Family::Clock) && has(Family::Net) && rng.chance(0.75) {
         drained_while_clocks_drift(plan, rng);
     }
 }
 
-/// Events are shed.
+/// Overloads the pipeline so that events are shed.
 fn more_than_there_is_room_for(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
     let (id, when, lasts) = ("no-room".into(), When::At(at), 3 * SECOND);
@@ -112,7 +113,7 @@ fn more_than_there_is_room_for(plan: &mut Plan, rng: &mut Rng) {
     plan.faults.push(PlannedFault { id, when, lasts, action: Action::Burst(40.0) });
 }
 
-/// All voters stop answering, for long enough that breakers open.
+/// Hangs all ensemble voters for long enough to open the circuit breakers.
 fn voters_hang(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
     let (id, when, lasts) = ("voters-hang".into(), When::At(at), 5 * SECOND);
@@ -120,7 +121,7 @@ fn voters_hang(plan: &mut Plan, rng: &mut Rng) {
     plan.faults.push(PlannedFault { id, when, lasts, action });
 }
 
-/// Nodes apply late what is agreed on, while much is, and go on to judge.
+/// Makes nodes lag behind a busy control log while they keep scoring.
 fn slow_followers(plan: &mut Plan, rng: &mut Rng) {
     let at = between(rng, 6 * SECOND, plan.duration.max(7 * SECOND));
     let slow = Action::DiskSlow(Target::Any(2), between(rng, 300 * MILLI, SECOND));
@@ -130,12 +131,12 @@ fn slow_followers(plan: &mut Plan, rng: &mut Rng) {
     }
 }
 
-/// Faults that hurt together and seldom meet.
+/// Adds the worst case for lease safety, a combination that rarely occurs by chance.
 fn drained_while_clocks_drift(plan: &mut Plan, rng: &mut Rng) {
     let Some(named) = rng.pick(&plan.regions).cloned() else { return };
-    // A region whose clocks are slow loses sight of a leader whose clock is fast, just when an
-    // operator has its work moved away: its leases last for as long as they ever may, and the new
-    // owners wait for as short as they ever do. Where nodes fail, that takes longer to notice.
+    // A region with slow clocks is cut off from a leader with a fast clock just as an operator
+    // drains it. Its leases then last as long as possible, and the new owners wait as briefly as
+    // possible. A node failure would take longer to detect than a drain.
     let region = || Target::Region(named.clone());
     let at = between(rng, 6 * SECOND, plan.duration.saturating_sub(10 * SECOND).max(7 * SECOND));
     let slow = plan.faults.len();
@@ -153,8 +154,8 @@ fn drained_while_clocks_drift(plan: &mut Plan, rng: &mut Rng) {
     }
 }
 
-/// What ends or stops nodes waits for a moment in a third of the cases: whoever has just begun to
-/// lead, voted or become an owner is the one whose end hurts.
+/// Picks a trigger for a third of the faults that kill or pause nodes. Losing a node hurts most
+/// just after it became leader, voted or took ownership.
 fn moment(kind: Kind, rng: &mut Rng) -> Option<(Moment, Micros)> {
     let fits = matches!(kind, Kind::Kill | Kind::Pause | Kind::PowerCut | Kind::DiskError);
     if !fits || rng.chance(0.66) {
@@ -208,7 +209,7 @@ fn action(plan: &Plan, kind: Kind, target: Target, rng: &mut Rng) -> Action {
         Kind::Duplicate => Action::Duplicate(scope(plan, target, rng), share(rng, 1.0, 30.0)),
         Kind::Reorder => Action::Reorder(scope(plan, target, rng), share(rng, 1.0, 25.0)),
         Kind::Bandwidth => {
-            // From a modem to a slow line: what idle nodes say takes half of the least.
+            // From a modem to a slow line. Idle traffic takes half of the lowest rate.
             Action::Bandwidth(scope(plan, target, rng), 256 << rng.below(6))
         }
         Kind::Corrupt => Action::Corrupt(scope(plan, target, rng), share(rng, 0.1, 3.0)),
@@ -221,11 +222,11 @@ fn action(plan: &Plan, kind: Kind, target: Target, rng: &mut Rng) -> Action {
         Kind::DiskSlow => Action::DiskSlow(target, between(rng, MILLI, SECOND)),
         Kind::DiskError => Action::DiskError(target, restart),
         Kind::DiskFull => Action::DiskFull(target),
-        // One disk: what a majority has lost nobody can give back.
+        // Only one disk, because data that a majority has lost cannot be recovered.
         Kind::DiskRot => Action::DiskRot(Target::Any(1), restart),
         Kind::DiskLost => Action::DiskLost(Target::Any(1), restart),
         Kind::ClockStep => {
-            // As much as most clocks may be off: those of a majority are right in any case then.
+            // Stays within the tolerated skew, so that a majority of the clocks is always usable.
             let by = between(rng, MILLI, 25 * SECOND) as i64;
             Action::ClockStep(target, if rng.chance(0.5) { by } else { -by })
         }
@@ -248,7 +249,8 @@ fn action(plan: &Plan, kind: Kind, target: Target, rng: &mut Rng) -> Action {
     }
 }
 
-/// A share of so many percent, in thousandths: files can say it.
+/// Samples a percentage and returns it as a fraction, rounded to 0.1% so that it round-trips
+/// through an experiment file.
 fn share(rng: &mut Rng, from: f64, to: f64) -> f64 {
     (rng.range(from, to) * 10.0).round() / 10.0 / 100.0
 }
@@ -258,11 +260,11 @@ fn actors(rng: &mut Rng) -> Target {
     Target::Actor(all[rng.below(all.len())].into())
 }
 
-/// Limits and times inside of nodes, each drawn anew in some of the seeds.
+/// Randomizes each node-internal parameter in some of the seeds.
 fn tuning(usual: &Tuning, rng: &mut Rng) -> Tuning {
     let mut tuning = usual.clone();
     if rng.chance(0.1) {
-        // Everybody stands for election at about the same time.
+        // All nodes start elections at about the same time.
         tuning.consensus.2 = tuning.consensus.1 + 40 * MILLI;
     }
     if rng.chance(0.25) {

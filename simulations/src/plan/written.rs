@@ -1,4 +1,5 @@
-//! A plan as the text of an experiment that has nothing left to draw: what a failure is kept as.
+//! Converts a plan back into an experiment without randomness, so that a failure can be saved as a
+//! regression test.
 
 use super::expand::{CITY, NEAR, every};
 use super::{
@@ -9,11 +10,11 @@ use crate::experiment::{
 };
 use std::time::Duration;
 
-/// The experiment whose only seed gives this plan: with its topology, faults, workloads and tuning
-/// as they were drawn, and what is asked of a run as in the experiment `of` which it came from.
+/// Returns an experiment whose single seed expands to `plan`. Topology, faults, workloads and
+/// tuning come from the plan, and the checks from `original`.
 ///
 /// # Errors
-/// What of the plan no file can say.
+/// Fails if part of the plan cannot be expressed in an experiment file.
 pub fn written(plan: &Plan, of: &Experiment) -> Result<Experiment, String> {
     let topology = topology(plan)?;
     let experiment = Experiment {
@@ -80,12 +81,13 @@ fn links(plan: &Plan) -> Vec<Link> {
         jitter: time(link.jitter),
         loss: percent(link.loss),
     };
-    // What files are silent about is as usual.
+    // Omit links that have the default values.
     let usual = |from: usize, to: usize| if from == to { NEAR } else { CITY };
     pairs.filter(|(from, to, link)| **link != usual(*from, *to)).map(link).collect()
 }
 
-/// The number of percent that is read as this share: those that are drawn are whole thousandths.
+/// Returns the percentage that parses back to exactly `fraction`. Sampled values are multiples of
+/// 0.1%.
 fn percent(share: f64) -> f64 {
     let near = share * 100.0;
     let whole = (near * 10.0).round() / 10.0;
@@ -94,7 +96,7 @@ fn percent(share: f64) -> f64 {
 
 fn workload(planned: &PlannedWorkload) -> Workload {
     let clients = f64::from(planned.clients);
-    // Half a microsecond more where rounding would lose one.
+    // Add half a microsecond if truncation would otherwise lose one.
     let rates = [0.0, 0.5].map(|more| Rate(clients * 1e6 / (planned.every as f64 + more)));
     let exact = rates.into_iter().find(|rate| every(planned.clients, *rate) == planned.every);
     Workload {
@@ -129,7 +131,6 @@ fn fault(plan: &Plan, planned: &PlannedFault) -> FaultOptions {
     said
 }
 
-/// Which kind of fault it is.
 const fn kind(action: &Action) -> Kind {
     match action {
         Action::Partition(..) => Kind::Partition,
@@ -169,7 +170,7 @@ const fn kind(action: &Action) -> Kind {
     }
 }
 
-/// What it does.
+/// Sets the kind and options that describe `action`.
 fn act(plan: &Plan, action: &Action, said: &mut FaultOptions) {
     let nodes = |target: &Target| Some(target.clone());
     said.kind = kind(action);
@@ -226,7 +227,7 @@ fn act(plan: &Plan, action: &Action, said: &mut FaultOptions) {
     }
 }
 
-/// Which links.
+/// Sets the options that describe `scope`.
 fn within(plan: &Plan, scope: &Scope, said: &mut FaultOptions) {
     match scope {
         Scope::Sides(sides) => {
@@ -248,7 +249,7 @@ mod tests {
     use super::*;
     use crate::library;
 
-    /// What is written down is what was drawn, for every experiment that comes with the program.
+    /// Every plan of every built-in experiment survives a round trip through a file.
     #[test]
     fn every_plan_can_be_written_down_and_read_again() {
         for (name, text) in library::EXPERIMENTS {

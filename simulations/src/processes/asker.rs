@@ -1,5 +1,5 @@
-//! The harness's own end of the network: a thread in a namespace of its own, with a runtime in
-//! which clients and those who watch ask nodes.
+//! The harness's own network endpoint: a thread in a separate namespace that runs the clients and
+//! the node pollers.
 
 use super::space::Space;
 use super::{Error, sys};
@@ -11,7 +11,7 @@ use tokio::runtime::{Builder, Handle};
 use tokio::sync::oneshot;
 use tokio::task::JoinHandle;
 
-/// The thread. All tasks end with it.
+/// A tokio runtime in the clients' namespace. Dropping it cancels all its tasks.
 pub struct Asker {
     handle: Handle,
     stop: Option<oneshot::Sender<()>>,
@@ -19,10 +19,10 @@ pub struct Asker {
 }
 
 impl Asker {
-    /// Opens one at an address; gives its device, too.
+    /// Starts the runtime at `address` and returns it with its TUN device.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the namespace, device or runtime cannot be created.
     pub fn open(address: Ipv4Addr) -> Result<(Self, OwnedFd), Error> {
         let space = Space::open("clients", false)?;
         let device = space.run(move || sys::tun(address)).get()?;
@@ -38,7 +38,6 @@ impl Asker {
         Ok((Self { handle, stop: Some(stop), _space: space }, device))
     }
 
-    /// Starts a task there.
     pub fn start<T: Send + 'static>(
         &self,
         task: impl Future<Output = T> + Send + 'static,
@@ -46,10 +45,10 @@ impl Asker {
         self.handle.spawn(task)
     }
 
-    /// Waits for what a task there comes to.
+    /// Runs `task` on the runtime and blocks until it completes.
     ///
     /// # Errors
-    /// [`Error::Gone`].
+    /// Returns [`Error::ThreadExited`] if the runtime has stopped.
     pub fn ask<T: Send + 'static>(
         &self,
         task: impl Future<Output = T> + Send + 'static,
@@ -62,7 +61,7 @@ impl Asker {
 
 impl Drop for Asker {
     fn drop(&mut self) {
-        // The space waits for its thread when it is dropped, after this.
+        // The namespace is dropped after this and joins the thread.
         drop(self.stop.take());
     }
 }

@@ -1,5 +1,5 @@
-//! Disks that are gone or have wrong bits, nodes that come back though they were removed, and nodes
-//! that come back with another disk.
+//! Lost and corrupted disks, zombie nodes that return after removal, and nodes that rejoin with a
+//! new disk.
 
 use super::Error;
 use super::harness::Harness;
@@ -10,22 +10,23 @@ use crate::whom::Whom as _;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// Purpose of a drawn number.
+/// Random stream ID.
 const ROT: u64 = 130;
 
-/// Which disks were lost or are not what they should be.
+/// Tracks lost and corrupted disks.
 #[derive(Debug, Default)]
 pub struct BadDisks {
-    /// Nodes that lost theirs once, or may have to.
+    /// Nodes that have lost their disk, or may have to replace it.
     pub reborn: BTreeSet<usize>,
-    /// Nodes whose disk has wrong bits.
+    /// Nodes with a corrupted disk.
     pub rotten: BTreeSet<usize>,
-    /// Nodes that were removed and have what they had.
+    /// Nodes that were removed from the cluster but still have their old state.
     zombies: BTreeSet<usize>,
 }
 
 impl Harness<'_> {
-    /// Ends a node whose disk is bad from now on, if that can be spared.
+    /// Kills a node ahead of a disk loss. Returns `false`, and does nothing, if too few voters
+    /// would keep their disks for a quorum.
     fn end_for_disk(&mut self, node: usize) -> bool {
         if !self.can_spare_disk(node, &self.bad_disks.reborn) {
             return false;
@@ -35,8 +36,7 @@ impl Harness<'_> {
         true
     }
 
-    /// A node's disk is lost, gets wrong bits, or is of somebody who was removed. Whether it could
-    /// be.
+    /// Applies a disk loss, bit rot or zombie fault to a node. Returns whether it could be applied.
     pub(super) fn spoil_disk(&mut self, node: usize, how: &Action) -> Result<bool, Error> {
         if !self.end_for_disk(node) {
             return Ok(false);
@@ -47,7 +47,7 @@ impl Harness<'_> {
                 let life = self.cluster.nodes[node].life;
                 disk.rot(&space, self.plan.draw(ROT, node as u64, life.into()))?;
                 self.bad_disks.rotten.insert(node);
-                // One that is never to come back does so all the same when everything is mended.
+                // A node without a restart delay still comes back for the liveness phase.
                 let until = self.plan.duration.saturating_sub(self.shared.record.now());
                 self.restart_all(&[node], Some(restart.unwrap_or(until)));
             }
@@ -63,8 +63,8 @@ impl Harness<'_> {
         Ok(true)
     }
 
-    /// A node has ended by itself: if its disk has wrong bits, it gets another one, as by its
-    /// operator.
+    /// Replaces the disk of a node that has exited if the disk is corrupted, as an operator would.
+    /// Returns whether it did.
     pub(super) fn refuses_disk(&mut self, node: usize) -> Result<bool, Error> {
         let rotten = self.bad_disks.rotten.contains(&node);
         if rotten {
@@ -74,7 +74,7 @@ impl Harness<'_> {
         Ok(rotten)
     }
 
-    /// A node that was removed gives up being who it was, unless it is another one already.
+    /// Gives a zombie a new identity, unless it already has one.
     pub(super) fn replace_zombie(&mut self, node: usize) -> Result<(), Error> {
         if !self.bad_disks.zombies.contains(&node) {
             return Ok(());
@@ -95,14 +95,14 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// Before a node joins as another, somebody has to take the one that it was away. It starts
-    /// after that, at the earliest when it would without.
+    /// Removes a node's old identity from the cluster, which must happen before it can rejoin. The
+    /// node restarts once that is done and `restart` has elapsed.
     fn remove(&self, node: usize, restart: Option<Micros>) -> Result<(), Error> {
         let name = self.cluster.nodes[node].name.clone();
         let (fabric, addresses) = (self.fabric()?, Arc::clone(&self.cluster.addresses));
         let shared = Arc::clone(&self.shared);
         let life = self.cluster.nodes[node].life;
-        // One that is never to come back does so all the same when everything is mended.
+        // A node without a restart delay still comes back for the liveness phase.
         let again = restart.map_or(self.plan.duration, |after| self.shared.record.now() + after);
         let restarts = self.restarts.clone();
         self.cluster.asker.start(async move {

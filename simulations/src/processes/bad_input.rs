@@ -1,4 +1,4 @@
-//! Damaged logs, and models that take everything for an attack.
+//! Faults that send corrupted logs or deploy models that flag every event as an attack.
 
 use super::Error;
 use super::harness::{Due, Harness};
@@ -15,15 +15,15 @@ use std::time::Duration;
 use threat::Text;
 use tokio::time::{sleep, timeout};
 
-/// How long it may take until a region uses a bundle.
+/// Time allowed for a region to start using a bundle.
 const ROLLS_OUT: Duration = Duration::from_secs(10);
 
-/// Time between two looks at what became of a bundle, and for one of them.
+/// Interval and timeout for polling a bundle's rollout status.
 const LOOK: Duration = Duration::from_millis(200);
 const PATIENCE: Duration = Duration::from_secs(1);
 
 impl Harness<'_> {
-    /// The next damaged log is sent, as long as its fault lasts.
+    /// Sends the next corrupted log if the fault is still active.
     pub(super) fn send_damaged(&mut self, at: usize) -> Result<(), Error> {
         if self.schedule.hit(at).is_none() {
             return Ok(());
@@ -40,8 +40,8 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// An operator has a region use models that take everything for an attack, and watches what
-    /// becomes of them.
+    /// Deploys a broken bundle to a region, as an operator would, and waits in the background for
+    /// its rollback.
     pub(super) fn break_models(&self, at: usize, region: &Target) -> Result<(), Error> {
         let Target::Region(region) = region else { return Ok(()) };
         let (fabric, addresses) = (self.fabric()?, Arc::clone(&self.cluster.addresses));
@@ -51,7 +51,7 @@ impl Harness<'_> {
             let used = match made {
                 Ok(bytes) => {
                     let rolls_out = roll_out(&fabric, &addresses, &bytes, region);
-                    // One that was taken back in shadow is refused for good.
+                    // A bundle that was rolled back in the shadow stage is never accepted.
                     let late = |_| Err("no region was given them in time".into());
                     timeout(ROLLS_OUT, rolls_out).await.unwrap_or_else(late)
                 }
@@ -74,7 +74,7 @@ impl Harness<'_> {
     }
 }
 
-/// Brings a bundle to the nodes of a region; its version.
+/// Rolls a bundle out to a region as a canary. Returns its version.
 async fn roll_out(
     fabric: &Fabric,
     addresses: &[String],
@@ -88,7 +88,7 @@ async fn roll_out(
     if !propose(fabric, addresses, shadow).await {
         return Err("the bundle may not be tried".into());
     }
-    // Nodes have to fetch and test it first.
+    // Retry until the nodes have fetched and tested the bundle.
     let canary = Command::CanaryBundle { version, region, evidence: evidence() };
     while !propose(fabric, addresses, canary.clone()).await {
         sleep(LOOK).await;

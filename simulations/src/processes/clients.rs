@@ -1,6 +1,6 @@
-//! Clients: each does one operation after the other at nodes of its choice, over the fabric and
-//! with a certificate, as any client does. What it does follows from the seed, its place and the
-//! operation's number, as in the virtual world.
+//! Workload clients. Each performs one operation at a time over the real transport, authenticated
+//! by a certificate. As in the virtual world, its operations derive from the seed, the client index
+//! and the operation number.
 
 use super::seen::Shared;
 pub use crate::agreed::KEY;
@@ -18,45 +18,40 @@ use std::time::Duration;
 use threat::entropy::mix64;
 use tokio::time::sleep;
 
-/// How long a client waits for one answer.
+/// Timeout of one attempt.
 const PATIENCE: Duration = Duration::from_secs(5);
-/// And for an operation in all.
+/// Timeout of a whole operation.
 pub const GIVES_UP: Duration = Duration::from_secs(15);
-/// Pause before it asks again.
 const PAUSE: Duration = Duration::from_millis(200);
-/// Before the end no operation begins, so that what is under way arrives.
+/// No operation starts this close to the end of the run, so that those in flight can complete.
 const QUIET: Micros = 3 * SECOND;
 
-/// Purposes of drawn numbers, as in the virtual world.
+/// Random stream IDs, shared with the virtual world.
 const START: u64 = 50;
 const WHAT: u64 = 51;
 const WHERE: u64 = 53;
 
-/// One client.
+/// A workload client.
 pub struct Client {
-    /// Its place among all.
+    /// Index among all clients.
     pub number: usize,
-    /// Its work, by place.
+    /// Index of the client's workload.
     pub workload: usize,
-    /// Its number there.
+    /// Index within the workload.
     pub of: u32,
-    /// What is to happen.
     pub plan: Arc<Plan>,
-    /// What is known.
     pub shared: Arc<Shared>,
-    /// The way to nodes.
     pub fabric: Arc<Fabric>,
-    /// Addresses, by place.
+    /// Node addresses, by plan index.
     pub addresses: Arc<Vec<String>>,
 }
 
-/// How one attempt went.
+/// The result of one attempt.
 enum Attempt {
-    /// It is over.
     Over(Done),
-    /// It was not done; another node may do it.
+    /// The operation had no effect and can be retried on another node.
     Again,
-    /// Nobody knows whether it was done.
+    /// The operation may have taken effect.
     Unknown,
 }
 
@@ -65,7 +60,7 @@ impl Client {
         &self.plan.workloads[self.workload]
     }
 
-    /// Does its work until the run is nearly over.
+    /// Performs operations until shortly before the end of the run.
     pub async fn run(self) {
         let mut log = Log::default();
         let every = self.work().every;
@@ -79,7 +74,7 @@ impl Client {
             if only.is_none_or(|only| only.contains(&(self.of, number))) {
                 self.operate(number, &mut log).await;
             }
-            // One after the other: what was due meanwhile is left out.
+            // Operations are sequential, so missed slots are skipped.
             let every = ((every as f64 / self.shared.seen().burst) as Micros).max(MILLI);
             let late = self.shared.record.now().saturating_sub(at);
             at += every * (late / every).max(1);
@@ -122,15 +117,15 @@ impl Client {
         Sender { plan, client, workload, fabric: &self.fabric, nodes }
     }
 
-    /// A node for an attempt: one near it first, then others.
+    /// Picks the node for an attempt: the client's home node first, then the others.
     pub fn choose(&self, attempt: u64) -> usize {
         let nodes = self.plan.nodes.len() as u64;
         let home = self.plan.draw(WHERE, self.number as u64, 0);
         ((home + attempt * (1 + home / nodes % 3)) % nodes) as usize
     }
 
-    /// A read, or a write of a value that no other write has. Writes that expect what was read
-    /// before need bundles, which these clients have none of: they are plain writes here.
+    /// Builds a read, or a write of a unique value. Compare-and-set operations need bundles, which
+    /// these clients lack, so they become plain writes.
     fn command(&self, number: u32) -> (ControlRequest, journal::Operation) {
         let drawn = self.plan.draw(WHAT, self.number as u64, number.into());
         let key = skewed(unit(mix64(drawn)), self.work());
@@ -149,7 +144,7 @@ impl Client {
         (ControlRequest::Propose(Box::new(request)), journal::Operation::Write { key, value })
     }
 
-    /// Has it answered by one node after the other: each repetition is known as one.
+    /// Sends a request to one node after another until it completes. Retries are idempotent.
     async fn control(&self, asked: &ControlRequest, said: &journal::Operation) -> Done {
         let since = self.shared.record.now();
         let mut unknown = false;
@@ -181,7 +176,7 @@ impl Client {
             Ok(ControlResponse::Reply(reply)) if reply.refusal().is_some() => {
                 Attempt::Over(Done::Refused)
             }
-            // Where it lies in the log is read from the log afterwards.
+            // The log index is recovered from the log after the run.
             Ok(ControlResponse::Reply(_)) => Attempt::Over(Done::At { index: 0, value: None }),
             Ok(ControlResponse::Flags(index, flags)) => {
                 let journal::Operation::Read { key } = said else { return Attempt::Again };
@@ -193,14 +188,15 @@ impl Client {
         }
     }
 
-    /// A threat that nodes know.
+    /// Picks a finding that the nodes have reported.
     fn threat(&self, drawn: u64) -> Option<threat::ThreatId> {
         let key = skewed(unit(mix64(drawn)), self.work()) as usize;
         let seen = self.shared.seen();
         seen.threats.get(key % seen.threats.len().max(1)).copied()
     }
 
-    /// Writes what an analyst says, once: an analyst looks at what is there before writing again.
+    /// Writes a triage update at most once, because an analyst would check the current state before
+    /// writing again.
     async fn handle(&self, asked: ControlRequest) -> Done {
         for attempt in 0..self.addresses.len() as u64 {
             let node = self.choose(attempt);
@@ -211,7 +207,7 @@ impl Client {
                     };
                     return Done::Handled { stamp, stands: true, node };
                 }
-                // It may not know the threat yet.
+                // The node may not know the finding yet.
                 Ok(ControlResponse::Refused(_)) => {}
                 _ => return Done::Unknown,
             }
@@ -220,7 +216,7 @@ impl Client {
     }
 }
 
-/// Older than any other.
+/// A stamp older than any other.
 const NEVER: regions::clock::Stamp = regions::clock::Stamp {
     wall: threat::Timestamp::from_micros(0),
     counter: 0,

@@ -1,4 +1,4 @@
-//! Sets a cluster of real nodes up in namespaces of its own, and takes all of it away again.
+//! Sets up and tears down a cluster of real nodes in separate namespaces.
 
 use super::asker::Asker;
 use super::cores::{self, Cores};
@@ -28,37 +28,35 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-/// The name of every cluster here.
 const NAME: &str = "chaos";
 
-/// Where every node listens.
+/// The port on which every node listens.
 const PORT: u16 = 7800;
 
-/// How long certificates are believed.
+/// Certificate lifetime.
 const LIFE: Duration = Duration::from_secs(24 * 3_600);
 
-/// How long a cluster may take until all nodes are members and own what they should.
+/// Time allowed for all nodes to join and take ownership of their workloads.
 const READY_TIME: Duration = Duration::from_secs(90);
 
-/// The way between clients and nodes, which no fault hits.
+/// The link between clients and nodes, which faults never affect.
 const NEAR: PlannedLink = PlannedLink { delay: 120, jitter: 0, loss: 0.0 };
 
-/// Purposes of drawn numbers, as in the virtual world.
+/// Random stream ID.
 const FOUNDS: u64 = 72;
 
-/// Begins the names of folders; the process and the seed follow, or a node in those of groups.
+/// Name prefix of directories and cgroups. It is followed by the harness's PID, and then the seed
+/// or node name.
 pub const FOLDER: &str = "watchfire-simulate-";
 
-/// The folder of a run. It goes with it, unless it is kept.
+/// The temporary directory of a run. It is removed on drop unless `keep` is set.
 pub struct Folder {
-    /// Where.
     pub path: PathBuf,
-    /// Whether it stays.
     pub keep: bool,
 }
 
 impl Folder {
-    /// Makes one, and takes away those of harnesses that were killed.
+    /// Creates the directory, after removing the leftovers of killed harnesses.
     fn make(seed: u64) -> Result<Self, Error> {
         let all = std::env::temp_dir();
         sweep(&all, |folder| std::fs::remove_dir_all(folder));
@@ -77,7 +75,8 @@ impl Drop for Folder {
     }
 }
 
-/// Removes folders whose harness is no more. Namespaces, mounts and processes went with it.
+/// Removes the directories under `root` whose harness has exited. Its namespaces, mounts and
+/// processes are already gone.
 pub fn sweep(all: &Path, remove: fn(&Path) -> io::Result<()>) {
     for entry in std::fs::read_dir(all).into_iter().flatten().flatten() {
         let name = entry.file_name();
@@ -88,28 +87,25 @@ pub fn sweep(all: &Path, remove: fn(&Path) -> io::Result<()>) {
     }
 }
 
-/// Real nodes with a network between them.
+/// Real nodes and the emulated network between them.
 pub struct Cluster {
-    // In the order in which they have to go.
-    /// The nodes, by place.
+    // Fields are dropped in declaration order, which matters here.
     pub nodes: Vec<Node>,
-    /// Where clients are.
+    /// The runtime on which clients run.
     pub asker: Asker,
-    /// The network.
     pub emulator: Emulator,
-    /// Addresses, by place.
+    /// Node addresses, by plan index.
     pub addresses: Arc<Vec<String>>,
-    /// Who its certificates are from.
+    /// The cluster's CA.
     authority: authority::Made,
-    /// Where all files are.
     pub folder: Folder,
 }
 
 impl Cluster {
-    /// Makes all of it, with what faults need of the host, and starts every node.
+    /// Creates the namespaces, disks, certificates and network, and starts every node.
     ///
     /// # Errors
-    /// [`Error`].
+    /// Returns [`Error`] if any resource cannot be created.
     pub fn start(plan: &Plan, executable: &Path, means: &Means) -> Result<Self, Error> {
         let folder = Folder::make(plan.seed)?;
         let key = authority::found(NAME, now()).map_err(Error::certificate)?;
@@ -134,7 +130,7 @@ impl Cluster {
                 })
             };
             let threads: Vec<_> = ends.clone().map(make).collect();
-            // A panic there is one here.
+            // A panic in a setup thread becomes an error.
             let join =
                 |t: std::thread::ScopedJoinHandle<'_, _>| t.join().unwrap_or(Err(Error::Gone));
             threads.into_iter().map(join).collect()
@@ -162,30 +158,30 @@ impl Cluster {
         Ok(cluster)
     }
 
-    /// A way to ask nodes, with a connection of its own to each.
+    /// Creates a client transport with its own connection to each node.
     ///
     /// # Errors
-    /// The certificate cannot be read.
+    /// Fails if the operator certificate cannot be read.
     pub fn fabric(&self) -> Result<Arc<Fabric>, Error> {
         let config = self.folder.path.join("operator.toml");
         let made = self.asker.ask(async move { operator(&config) })?;
         Ok(Arc::new(made.map_err(|e| Error::Certificate(e.to_string()))?.0))
     }
 
-    /// Gives a node another certificate, with another key, and has it read them.
+    /// Issues a new certificate and key for a node, and sends it `SIGHUP` to reload them.
     ///
     /// # Errors
-    /// It cannot be made or written.
+    /// Fails if the certificate cannot be issued or written.
     pub fn new_certificate(&self, plan: &Plan, place: usize) -> Result<(), Error> {
         own_certificate(plan, place, &self.folder.path, &self.authority.key)?;
         self.nodes[place].signal(Signal::HUP);
         Ok(())
     }
 
-    /// Those who want in and are not of it.
+    /// Creates unauthenticated peers for this cluster.
     ///
     /// # Errors
-    /// A certificate cannot be made.
+    /// Fails if a certificate cannot be issued.
     pub fn strangers(&self, seed: u64) -> Result<Strangers, Error> {
         let founded = now();
         let other = authority::found(OTHER, founded).map_err(Error::certificate)?;
@@ -200,10 +196,10 @@ impl Cluster {
         Strangers::new(&known, &net, seed).map_err(Error::certificate)
     }
 
-    /// Waits until all are members, voters vote, and all workloads have an owner that acts.
+    /// Waits until all nodes are members, all voters vote and every workload has an active owner.
     ///
     /// # Errors
-    /// [`Error::NotReady`], [`Error::Ended`], [`Error::Interrupted`].
+    /// Returns [`Error::NotReady`] on timeout, [`Error::NodeExited`] or [`Error::Interrupted`].
     pub fn ready(&mut self, plan: &Plan, stop: &AtomicBool) -> Result<(), Error> {
         let fabric = self.fabric()?;
         let since = Instant::now();
@@ -238,7 +234,7 @@ impl Cluster {
     }
 }
 
-/// The node that founds, and leads at first: a voter by lot.
+/// Picks a random voter to bootstrap the cluster. It is also the first leader.
 fn founder(plan: &Plan) -> usize {
     let voters = (0..plan.nodes.len()).filter(|n| plan.nodes[*n].voter);
     voters.min_by_key(|n| plan.draw(FOUNDS, *n as u64, 0)).unwrap_or_default()
@@ -266,7 +262,7 @@ fn last(said: &str) -> String {
     said.lines().next_back().unwrap_or("it said nothing").to_owned()
 }
 
-/// Writes the configuration and the certificate of a node.
+/// Writes a node's configuration and certificate.
 fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Error> {
     let node = &plan.nodes[place];
     own_certificate(plan, place, at, key)?;
@@ -279,7 +275,7 @@ fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Erro
         listen,
         advertise: None,
         data: node.name.clone().into(),
-        // The founder, too, can join anew after the loss of its disk.
+        // The bootstrap node needs seeds too, to rejoin after losing its disk.
         seeds: others.map(|n| format!("{}:{PORT}", address(n))).collect(),
         votes: node.voter,
         profile: profile(plan.tuning.consensus.0).into(),
@@ -289,7 +285,7 @@ fn configure(plan: &Plan, place: usize, at: &Path, key: &str) -> Result<(), Erro
     Ok(files::write(&path, template.text().as_bytes(), false)?)
 }
 
-/// The profile whose heartbeat is that of the plan.
+/// Returns the timing profile that matches the plan's heartbeat interval.
 fn profile(heartbeat: Micros) -> &'static str {
     match heartbeat / crate::plan::MILLI {
         0..=50 => "lan",
@@ -315,7 +311,7 @@ fn certificate<E: std::fmt::Display>(
     Ok(write_made(&path("pem"), &path("key"), &made)?)
 }
 
-/// The configuration of whoever asks nodes.
+/// Returns the operator's client configuration.
 fn asks(addresses: &[String]) -> String {
     format!(
         "nodes = {addresses:?}\n\n[tls]\nauthorities = \"ca.pem\"\ncertificate = \"operator.pem\"\n\
@@ -330,7 +326,7 @@ mod tests {
     #[test]
     fn what_a_killed_harness_left_is_swept() {
         let all = std::env::temp_dir().join(format!("sweep-{}", std::process::id()));
-        // No process has a number so great.
+        // This is above the maximum PID.
         let (stale, own) =
             (format!("{FOLDER}4194999-1"), format!("{FOLDER}{}-1", std::process::id()));
         for name in [&stale, &own, &"other".to_owned()] {

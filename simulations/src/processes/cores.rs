@@ -1,6 +1,7 @@
-//! Starved nodes: the kernel lets a group of processes have no more than a share of one core, by
-//! cgroups of either version. A group has a name, unlike all else here: the one of a harness that
-//! was killed is empty, and goes with the next run.
+//! CPU limits through cgroups v1 or v2.
+//!
+//! Unlike the other resources here, a cgroup outlives a killed harness. It is empty by then, and
+//! the next run removes it.
 
 use super::Error;
 use super::cluster::{FOLDER, sweep};
@@ -8,26 +9,25 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-/// Where groups are seen.
 const ALL: &str = "/sys/fs/cgroup";
 
-/// The time over which the kernel reckons a share, in microseconds, unless it is told another.
+/// The kernel's default CFS period, in microseconds.
 const PERIOD: f64 = 100_000.0;
 
-/// Tries to let go of a group whose last process has just ended.
+/// Number of attempts to remove a cgroup whose last process has just exited.
 const TRIES: u32 = 50;
 
-/// What processes of a group may have of the cores.
+/// A cgroup that limits the CPU time of its processes.
 pub struct Cores {
     group: PathBuf,
     unified: bool,
 }
 
 impl Cores {
-    /// Makes a group, which has no limit yet.
+    /// Creates a cgroup without a limit.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the cgroup cannot be created.
     pub fn of(name: &str) -> Result<Self, Error> {
         let (parent, unified) = here();
         let group = parent.join(format!("{FOLDER}{}-{name}", std::process::id()));
@@ -37,18 +37,18 @@ impl Cores {
         Ok(cores)
     }
 
-    /// Takes a process in, with those that it starts later.
+    /// Adds a process and its future children to the cgroup.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the write fails.
     pub fn take(&self, process: u32) -> Result<(), Error> {
         self.write("cgroup.procs", &process.to_string())
     }
 
-    /// All of the group together get this share of one core from now on, or what they want.
+    /// Limits the whole cgroup to `share` of one core, or lifts the limit.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the write fails.
     pub fn limit(&self, share: Option<f64>) -> Result<(), Error> {
         let (file, free) =
             if self.unified { ("cpu.max", "max") } else { ("cpu.cfs_quota_us", "-1") };
@@ -56,7 +56,7 @@ impl Cores {
         self.write(file, time.as_deref().unwrap_or(free))
     }
 
-    /// In how many periods they wanted more than they got.
+    /// Returns the number of periods in which the cgroup was throttled.
     pub fn starved(&self) -> u64 {
         let text = std::fs::read_to_string(self.group.join("cpu.stat")).unwrap_or_default();
         let periods = text.lines().find_map(|line| line.strip_prefix("nr_throttled "));
@@ -82,7 +82,7 @@ impl Drop for Cores {
     }
 }
 
-/// Takes away the groups of harnesses that were killed.
+/// Removes the cgroups of killed harnesses.
 pub fn tidy() {
     sweep(&here().0, |group| std::fs::remove_dir(group));
 }
@@ -92,9 +92,11 @@ fn here() -> (PathBuf, bool) {
     parent(Path::new(ALL), &of)
 }
 
-/// Where a group can be made by a process that is `of` these, and whether it is of version 2. In
-/// version 1 that is within its own, whose limits hold on; in version 2 a group that has processes
-/// can have no limited ones within it.
+/// Returns the directory in which to create cgroups, and whether it belongs to cgroup v2.
+/// `membership` is the content of `/proc/self/cgroup`.
+///
+/// With v1 this is the process's own cgroup, so that its limits still apply. With v2 it is the
+/// root, because a cgroup that has processes cannot have limited children.
 fn parent(all: &Path, of: &str) -> (PathBuf, bool) {
     let cpu = all.join("cpu");
     if !cpu.exists() {
@@ -104,7 +106,7 @@ fn parent(all: &Path, of: &str) -> (PathBuf, bool) {
         let (kinds, path) = line.split_once(':')?.1.split_once(':')?;
         kinds.split(',').any(|kind| kind == "cpu").then(|| path.trim_start_matches('/'))
     });
-    // In a container it may be told by a path that is not seen there.
+    // In a container, the reported path may not be visible.
     let own = own.map(|path| cpu.join(path)).filter(|path| path.exists());
     (own.unwrap_or(cpu), false)
 }

@@ -1,5 +1,5 @@
-//! Where a node keeps its state: a plain folder, or a file system of its own on a loop device,
-//! whose power can be cut.
+//! A node's data directory: either a plain directory, or an ext4 file system on a loop device,
+//! which supports simulated power cuts.
 
 use super::space::Space;
 use super::{Error, sys};
@@ -14,36 +14,36 @@ use std::sync::Arc;
 use std::time::Duration;
 use threat::entropy::mix64;
 
-/// Bytes of a disk. The file is sparse: only what is written takes room.
+/// Disk size in bytes. The image is a sparse file.
 const SIZE: u64 = 512 << 20;
 
-/// The least that a file can get of it.
+/// The smallest allocation.
 const BLOCK: u64 = 4 << 10;
 
-/// The file that takes all room of a disk.
+/// Name of the file that fills the disk.
 const FILL: &str = "fill";
 
-/// Bits of a file that turn. Most of a file is room for more, where nobody sees one.
+/// Number of bits flipped in a file. Much of a file is free space, where a flip goes unnoticed.
 const WRONG: usize = 64;
 
-/// Tries to let go of a folder that a process that just ended may still hold.
+/// Number of attempts to unmount a directory that an exiting process may still hold.
 const TRIES: u32 = 50;
 
 /// A node's disk.
 #[derive(Clone, Debug)]
 pub struct Disk {
-    /// Where it is seen.
+    /// The data directory, which is also the mount point.
     pub folder: PathBuf,
-    /// What holds it, if it is a file system of its own.
+    /// The backing image, if the disk has its own file system.
     image: Option<PathBuf>,
 }
 
 impl Disk {
-    /// Makes the disk of a node. With `own` it is a file system of its own, which only the space
-    /// and its processes see.
+    /// Creates a node's disk. With `own_fs`, it gets a file system that is visible only in
+    /// `namespace`.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if it cannot be created or mounted.
     pub fn make(space: &Arc<Space>, folder: PathBuf, own: bool) -> Result<Self, Error> {
         std::fs::create_dir_all(&folder).map_err(|e| Error::host("a folder", e))?;
         let image = own.then(|| folder.with_extension("img"));
@@ -52,7 +52,6 @@ impl Disk {
         Ok(disk)
     }
 
-    /// Whether its power can be cut.
     pub const fn has_power(&self) -> bool {
         self.image.is_some()
     }
@@ -62,7 +61,7 @@ impl Disk {
         let made = File::create(image).and_then(|file| file.set_len(SIZE));
         made.map_err(|e| Error::host("the file of a disk", e))?;
         let mut command = Command::new("mkfs.ext4");
-        // No table is filled in later: that would be work of the kernel in the middle of a run.
+        // Skip zeroing the inode tables and discarding blocks.
         command.args(["-q", "-F", "-E", "lazy_itable_init=1,nodiscard"]).arg(image);
         run(&mut command).map_err(|e| Error::host("mkfs.ext4", e))?;
         self.mount(space)
@@ -75,36 +74,37 @@ impl Disk {
         space.run(mount).get()?.map_err(|e| Error::host("mount -o loop", e))
     }
 
-    /// Fails: every write from now on does, and what was not made durable is gone.
+    /// Shuts the file system down. Unsynced data is lost, and all further writes fail.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the shutdown fails.
     pub fn fail(&self, space: &Arc<Space>) -> Result<(), Error> {
         let folder = self.folder.clone();
         let cut = move || File::open(folder).and_then(sys::shut_down);
         space.run(cut).get()?.map_err(|e| Error::host("the end of a file system", e))
     }
 
-    /// Comes back after [`Disk::fail`], with what was durable. No process may use it.
+    /// Remounts the disk after [`Disk::fail`]. No process may be using it.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if it cannot be remounted.
     pub fn come_back(&self, space: &Arc<Space>) -> Result<(), Error> {
         let folder = self.folder.clone();
         space.run(move || leave(&folder)).get()?.map_err(|e| Error::host("umount", e))?;
         self.mount(space)
     }
 
-    /// Has no room left; what a file has it keeps.
+    /// Allocates all free space. Existing files keep their blocks.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the filler file cannot be written.
     pub fn fill(&self, space: &Arc<Space>) -> Result<(), Error> {
         let file = self.folder.join(FILL);
         let fill = move || {
             let file = File::create(file)?;
             let (mut at, mut more) = (0, SIZE);
-            // What is free cannot be had at one go: some of it goes into the list of its parts.
+            // The free space cannot be allocated in one call, because the extent tree takes some of
+            // it.
             while more >= BLOCK {
                 match fallocate(&file, FallocateFlags::empty(), at, more) {
                     Ok(()) => at += more,
@@ -117,24 +117,25 @@ impl Disk {
         space.run(fill).get()?.map_err(|e| Error::host("a file that fills a disk", e))
     }
 
-    /// Has room again after [`Disk::fill`].
+    /// Frees the space taken by [`Disk::fill`].
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the filler file cannot be removed.
     pub fn make_room(&self, space: &Arc<Space>) -> Result<(), Error> {
         let file = self.folder.join(FILL);
         let removed = space.run(move || match std::fs::remove_file(file) {
-            // A disk that was lost meanwhile has it no more.
+            // The disk may have been replaced in the meantime.
             Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(()),
             done => done,
         });
         removed.get()?.map_err(|e| Error::host("a file that fills a disk", e))
     }
 
-    /// Gets wrong bits in one of its files; the number says where. No process may use it.
+    /// Flips bits in one data file, at positions derived from `seed`. No process may be using the
+    /// disk.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if there is no data file or it cannot be rewritten.
     pub fn rot(&self, space: &Arc<Space>, number: u64) -> Result<(), Error> {
         let folder = self.folder.clone();
         let rot = move || {
@@ -157,10 +158,10 @@ impl Disk {
         space.run(rot).get()?.map_err(|e| Error::host("wrong bits on a disk", e))
     }
 
-    /// Is empty again. No process may use it.
+    /// Erases the disk. No process may be using it.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if it cannot be recreated.
     pub fn lose(&self, space: &Arc<Space>) -> Result<(), Error> {
         let folder = self.folder.clone();
         if self.has_power() {
@@ -184,7 +185,7 @@ fn leave(folder: &Path) -> io::Result<()> {
     last
 }
 
-/// Runs a command to its end; what it complained about is in the error.
+/// Runs a command to completion. On failure, the error contains its stderr.
 pub fn run(command: &mut Command) -> io::Result<()> {
     let output = command.stdin(Stdio::null()).output()?;
     if output.status.success() {

@@ -1,4 +1,4 @@
-//! Carries packets between the TUN devices of all namespaces, as a [`Queue`] says.
+//! Forwards packets between the TUN devices of all namespaces, as scheduled by a [`PacketQueue`].
 
 use super::queue::Queue;
 use crate::plan::{MILLI, Micros};
@@ -12,25 +12,25 @@ use std::thread::JoinHandle;
 use std::time::Instant;
 use threat::lock;
 
-/// The first two parts of all addresses.
+/// The /16 prefix of all addresses.
 const NET: [u8; 2] = [10, 78];
 
-/// Bytes of a packet at most: what a device without another word takes.
+/// The default MTU of a TUN device.
 const PACKET: usize = 1_500;
 
-/// The longest time without a look at links that changed.
+/// Maximum delay before a link change is noticed.
 const LOOK: Micros = 5 * MILLI;
 
-/// Packets before anybody else are carried on time where there is more work than processors.
+/// A raised priority keeps packets on time when the CPUs are oversubscribed.
 const NICE: i32 = -10;
 
-/// The address of an end.
+/// Returns the address of an endpoint.
 pub fn address(end: usize) -> Ipv4Addr {
     let [high, low] = (end as u16 + 1).to_be_bytes();
     Ipv4Addr::new(NET[0], NET[1], high, low)
 }
 
-/// Where an IPv4 packet goes, if it is one.
+/// Returns the destination endpoint of an IPv4 packet in the emulated network.
 fn end_of(packet: &[u8]) -> Option<usize> {
     let to = packet.get(16..20).filter(|_| packet[0] >> 4 == 4)?;
     let number = u16::from_be_bytes([to[2], to[3]]);
@@ -45,7 +45,7 @@ struct Shared {
 
 impl Shared {
     fn queue(&self) -> MutexGuard<'_, Queue> {
-        // No code that holds it leaves it half changed.
+        // No holder of the lock can leave the queue in an inconsistent state.
         lock(&self.queue)
     }
 
@@ -54,23 +54,23 @@ impl Shared {
     }
 }
 
-/// The thread that carries packets. It ends when this is dropped.
+/// The packet forwarding thread. It stops on drop.
 pub struct Emulator {
     shared: Arc<Shared>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Emulator {
-    /// Starts to carry packets between devices, one for each end of the queue.
+    /// Starts forwarding packets between `devices`, one for each endpoint of the queue.
     ///
     /// # Errors
-    /// No thread can be started.
+    /// Fails if the thread cannot be spawned.
     pub fn start(queue: Queue, devices: Vec<OwnedFd>) -> std::io::Result<Self> {
         let (queue, over) = (Mutex::new(queue), AtomicBool::new(false));
         let shared = Arc::new(Shared { queue, over, start: Instant::now() });
         let own = Arc::clone(&shared);
         let carry = move || {
-            // Without the right to it packets are late under load, and that is all.
+            // Without this privilege, packets are merely late under load.
             let _denied = rustix::process::setpriority_process(None, NICE);
             while !own.over.load(Ordering::Relaxed) {
                 turn(&own, &devices);
@@ -80,24 +80,24 @@ impl Emulator {
         Ok(Self { shared, thread: Some(thread) })
     }
 
-    /// Changes all links.
+    /// Sets the faults of every link.
     pub fn trouble(&self, trouble: impl Fn(usize, usize) -> Trouble) {
         let mut queue = self.shared.queue();
         let now = self.shared.now();
         queue.trouble(now, trouble);
     }
 
-    /// Forgets the connections between ends; who uses them is `told`, or not.
+    /// Drops the existing connections between `pairs`, with a TCP reset or silently.
     pub fn forget_connections(&self, pairs: &[(usize, usize)], told: bool) {
         self.shared.queue().forget_connections(pairs, told);
     }
 
-    /// Who uses a forgotten connection is told from now on.
+    /// From now on, answers packets of dropped connections with a reset.
     pub fn tell_of_forgotten(&self) {
         self.shared.queue().tell_of_forgotten();
     }
 
-    /// Packets that arrived so far.
+    /// Returns the number of packets delivered.
     pub fn delivered(&self) -> u64 {
         self.shared.queue().delivered()
     }
@@ -112,12 +112,12 @@ impl Drop for Emulator {
     }
 }
 
-/// Hands out what has arrived, waits, and takes in what was sent.
+/// Delivers due packets, waits, and reads newly sent ones.
 fn turn(shared: &Shared, devices: &[OwnedFd]) {
     let wait = {
         let mut queue = shared.queue();
         while let Some((to, packet)) = queue.arrived(shared.now()) {
-            // A full device loses packets, as a full buffer does.
+            // A full device drops packets, like any full buffer.
             let _full = rustix::io::write(&devices[to], &packet);
         }
         let next = queue.next().map_or(LOOK, |at| at.saturating_sub(shared.now()));

@@ -1,4 +1,5 @@
-//! The end of a run: what every node says, and once all have ended, what lies on their disks.
+//! Collects the final state of a run: first from the running nodes, then from their disks after
+//! shutdown.
 
 use super::Error;
 use super::clients::KEY;
@@ -21,22 +22,21 @@ use std::time::Duration;
 use store::Store;
 use threat::entropy::mix64;
 
-/// How long a node may take to answer.
 const PATIENCE: Duration = Duration::from_secs(5);
 
-/// How long an answer takes at most where nodes have time.
+/// Maximum response time of a node on a host that is not overloaded.
 const AT_ONCE: Duration = Duration::from_millis(500);
 
-/// How often it is asked: hosts that do much else make nodes slow.
+/// Number of attempts per request, because a busy host makes nodes slow.
 const TRIES: u32 = 3;
 
-/// Memory of a node that is too much, in MiB.
+/// Memory limit per node, in MiB.
 const MEMORY: u64 = 1_024;
 
-/// Notes what all nodes that run say: their state, what they know of threats.
+/// Records the control log state and findings of every running node.
 ///
 /// # Errors
-/// [`Error::Gone`].
+/// Returns [`Error::ThreadExited`] if the client runtime has stopped.
 pub fn ask_all(
     cluster: &Cluster,
     shared: &Arc<Shared>,
@@ -56,7 +56,7 @@ pub fn ask_all(
         };
         match told {
             Ok(()) => answered.push(place),
-            // What it did not tell it may know all the same: it is judged as one that is away.
+            // The node's state is unknown, so the checkers must treat it as down.
             Err(reason) => {
                 shared.record.note_at(end, place, What::Down);
                 silent.extend(reason.map(|reason| (place, reason)));
@@ -76,8 +76,8 @@ pub fn ask_all(
     Ok(())
 }
 
-/// Whether it is a node's own fault that it does not answer: a host that does much else makes all
-/// of them slow.
+/// Returns whether a node is unresponsive while all others respond promptly. An overloaded host
+/// would slow them all down.
 fn hangs(
     cluster: &Cluster,
     fabric: &Arc<Fabric>,
@@ -141,7 +141,7 @@ async fn ask_one(
     }
 }
 
-/// Asks until there is an answer.
+/// Sends a request, with retries.
 async fn insist(
     fabric: &Fabric,
     address: &str,
@@ -157,11 +157,11 @@ async fn insist(
     told
 }
 
-/// Ends all nodes in order, and notes what their disks and logs hold. Those whose disk is `rotten`
-/// may have one that cannot be read.
+/// Shuts all nodes down and records the contents of their disks and logs. The disks of `corrupted`
+/// nodes are allowed to be unreadable.
 ///
 /// # Errors
-/// [`Error`], when a disk cannot be looked at.
+/// Returns [`Error`] if a disk cannot be accessed.
 pub fn read_all(
     cluster: &mut Cluster,
     shared: &Shared,
@@ -205,9 +205,9 @@ pub fn read_all(
     Ok(())
 }
 
-/// What lies in a node's folder.
+/// Reads the Raft log and the stored verdicts from a node's data directory.
 fn read(folder: &Path) -> Result<(History, Vec<What>), String> {
-    // A node that never came back after the loss of its disk has nothing.
+    // A node that never restarted after losing its disk has no data.
     if !folder.join("node.json").exists() {
         return Ok((History::default(), Vec::new()));
     }
@@ -222,7 +222,7 @@ fn read(folder: &Path) -> Result<(History, Vec<What>), String> {
     Ok((history.map_err(|e| e.to_string())?, all))
 }
 
-/// Tells the log of every node, and what it comes to.
+/// Records every node's applied log, and the state derived from it.
 fn tell_histories(
     histories: &[(usize, History)],
     note: impl Fn(Option<usize>, What),
@@ -260,9 +260,9 @@ fn tell_histories(
     tell_state(&whole, note, shared);
 }
 
-/// A number that follows from all of an entry.
+/// Hashes a log entry.
 fn hash(entry: &Logged) -> u64 {
-    // A request is data: writing it does not fail.
+    // Serializing plain data cannot fail.
     let text = serde_json::to_vec(&entry.requests).unwrap_or_default();
     text.chunks(8).fold(mix64(entry.index ^ entry.term << 32), |hash, bytes| {
         let mut word = [0; 8];
@@ -271,7 +271,8 @@ fn hash(entry: &Logged) -> u64 {
     })
 }
 
-/// Applies the log anew: writes, epochs, and the state at each index that a node told of.
+/// Replays the log and records its writes, its epochs, and the state at each index that a node
+/// reported.
 fn tell_state(whole: &BTreeMap<u64, &Logged>, note: impl Fn(Option<usize>, What), shared: &Shared) {
     let wanted: BTreeSet<u64> = shared.record.look(|entries| {
         let state = |what: &What| match what {

@@ -1,4 +1,4 @@
-//! What faults do to real nodes.
+//! Fault injection for the process world.
 
 use super::harness::{Due, Harness};
 use super::machines::DRIFT_STEP;
@@ -15,7 +15,7 @@ use rustix::process::Signal;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// How long a node takes to read its certificate anew, and the harness to hear what it has applied.
+/// Time for a node to reload its certificate and for the harness to poll its applied index.
 const READ: Micros = SECOND;
 
 impl Whom for Harness<'_> {
@@ -82,7 +82,7 @@ impl Stage for Harness<'_> {
         let starved = self.starved.remove(&at);
         match &self.plan.faults[at].action {
             Action::Pause(_) => nodes.iter().for_each(|n| self.resume(*n)),
-            // Who wanted no more than it got was not starved: the run says nothing of that.
+            // Nodes that were never throttled did not experience the fault.
             Action::CpuLimit(..) if starved == Some(self.starved(nodes)) => {
                 self.note(None, What::FaultMissed { fault: at });
             }
@@ -116,7 +116,7 @@ impl Stage for Harness<'_> {
 }
 
 impl Harness<'_> {
-    /// Hits nodes; which ones, or nothing when there was nobody.
+    /// Starts a node fault. Returns the affected nodes, or `None` if there are none.
     fn begin(&mut self, at: usize, action: &Action) -> Result<Option<Vec<usize>>, Error> {
         let (Action::Kill(target, _)
         | Action::PowerCut(target, _)
@@ -161,7 +161,7 @@ impl Harness<'_> {
         Ok(Some(nodes))
     }
 
-    /// Clients and operators do what they should not; which nodes it concerns.
+    /// Starts a fault that is caused by clients or operators. Returns the affected nodes.
     fn misuse(&mut self, at: usize, action: &Action) -> Result<Vec<usize>, Error> {
         match action {
             Action::Burst(factor) => self.shared.seen().burst = *factor,
@@ -223,7 +223,7 @@ impl Harness<'_> {
                 nodes.iter().try_for_each(|n| self.step_clock(*n, *by as f64))?;
             }
             Action::NewCertificates(_) => {
-                // One that starts reads the new one by itself, or may have read the old one.
+                // Skip nodes that are still starting, since they may load either certificate.
                 nodes.retain(|n| self.shared.seen().nodes[*n].applied > 0);
                 nodes.iter().try_for_each(|n| self.change_certificate(*n))?;
             }
@@ -244,8 +244,8 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// The next stranger knocks at one of the nodes that its fault hits, or the next damaged log is
-    /// sent, as long as that lasts.
+    /// Makes the next unauthenticated connection attempt, or sends the next corrupted log, while
+    /// the fault is active.
     pub(super) fn knock(&mut self, at: usize) -> Result<(), Error> {
         if let Action::BadInput = self.plan.faults[at].action {
             return self.send_damaged(at);
@@ -274,8 +274,8 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// A node has read its new certificate. What was agreed on up to now it may have heard with the
-    /// old one.
+    /// Records that a node has loaded its new certificate. Entries committed until now may have
+    /// arrived under the old one.
     pub(super) fn has_certificate(&self, node: usize, life: u32) {
         let known = &self.cluster.nodes[node];
         if known.is_there() && known.life == life {
@@ -299,7 +299,7 @@ impl Harness<'_> {
         });
     }
 
-    /// Connections that are there break, or go silent.
+    /// Resets or silently drops existing connections.
     fn forget_connections(&mut self, at: usize) -> Option<Vec<usize>> {
         let mut pairs = self.pairs(at);
         pairs.retain(|(from, to)| self.is_up(*from) && self.is_up(*to));
@@ -310,7 +310,7 @@ impl Harness<'_> {
         (!pairs.is_empty()).then(Vec::new)
     }
 
-    /// A node goes on, unless another fault still holds it.
+    /// Resumes a node, unless another fault still pauses it.
     fn resume(&mut self, node: usize) {
         let Some(at) = self.paused.iter().position(|paused| *paused == node) else { return };
         self.paused.swap_remove(at);

@@ -1,4 +1,4 @@
-//! Drives a run: what is due when, whom it hits, and what happens to nodes meanwhile.
+//! The main loop of a run: fires scheduled events and supervises the node processes.
 
 use super::bad_disks::BadDisks;
 use super::clients::Client;
@@ -23,65 +23,63 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, mpsc};
 use std::time::Duration;
 
-/// Clients that share a connection to each node: a node works on so many requests of one at a time.
+/// Number of clients that share a connection to each node. A node serves this many requests per
+/// connection at a time.
 const CLIENTS_PER_LINK: usize = 16;
 
-/// Time between two looks at processes and moments.
+/// Interval for polling processes and trigger events.
 const LOOK: Duration = Duration::from_millis(20);
 
-/// Something that is due.
+/// A scheduled harness event. A `u32` is the incarnation of the node that it applies to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Due {
-    /// Something is due of a fault.
     Fault(schedule::Due),
-    /// A node starts again, if it did not since this life.
+    /// Restart a node, unless it has restarted since.
     Restarts(usize, u32),
-    /// A node that was told to end in this life has done so.
+    /// Deadline for a node to exit after `SIGTERM`.
     HasEnded(usize, u32),
-    /// The second process that a fault has started beside a node, in this life, has refused.
+    /// Deadline for the second process that a fault started next to a node to exit with an error.
     HasRefused(usize, usize, u32),
-    /// A node shows the certificate that it was given in this life.
+    /// A node has had time to load its new certificate.
     HasCertificate(usize, u32),
-    /// A stranger knocks, or a damaged log is sent, while its fault lasts.
+    /// Make the next unauthenticated connection attempt, or send the next corrupted log.
     Knocks(usize),
-    /// Clocks that drift since then are moved on, while their fault lasts.
+    /// Advance drifting clocks by the drift accumulated since this time.
     Drifts(usize, Micros),
-    /// The liveness phase begins.
+    /// Start the liveness phase.
     Heals,
 }
 
-/// A run under way.
+/// The state of a run in progress.
 pub struct Harness<'a> {
     pub plan: &'a Plan,
     pub options: &'a Options<'a>,
     pub cluster: &'a mut Cluster,
     pub shared: Arc<Shared>,
-    /// Faults that the host cannot apply.
+    /// Faults that the host cannot apply, with the reason.
     pub missing: Vec<(usize, String)>,
     due: BinaryHeap<Reverse<(Micros, u64, Due)>>,
     order: u64,
     pub schedule: Schedule,
-    /// Nodes without power.
     pub dark: BTreeSet<usize>,
-    /// Nodes that stand still, once for each fault.
+    /// Paused nodes, listed once per fault.
     pub paused: Vec<usize>,
-    /// Nodes whose disk failed, and when they start again once they ended.
+    /// Nodes with a failed disk, and their restart delay after they exit.
     pub failing: BTreeMap<usize, Option<Micros>>,
-    /// Nodes whose disk is or was full, and up to when they may end for it.
+    /// Nodes whose disk is or was full, and the time until which they may exit because of that.
     pub full: BTreeMap<usize, Micros>,
-    /// Nodes that end to become another program, and when they start again.
+    /// Nodes that are shutting down for an upgrade, and their restart delay.
     pub upgrading: BTreeMap<usize, Option<Micros>>,
-    /// Processes that were started beside nodes, by those.
+    /// The second processes started by double-start faults, by node.
     pub seconds: BTreeMap<usize, Child>,
-    /// In how many periods nodes had wanted more of a core when each fault that limits it began.
+    /// The target nodes' throttled period count at the start of each CPU limit fault.
     pub starved: BTreeMap<usize, u64>,
-    /// Disks that are not what they were.
     pub bad_disks: BadDisks,
-    /// How far clocks are off, in microseconds.
+    /// Clock offsets by node, in microseconds.
     pub clocks: BTreeMap<usize, f64>,
-    /// Those who want in, once a fault lets them come.
+    /// Unauthenticated peers, created on first use.
     pub strangers: Option<Strangers>,
-    /// Nodes that may start now, by those that waited for it.
+    /// Lets background tasks request a node restart.
     pub restarts: mpsc::Sender<(usize, u32)>,
     restarting: mpsc::Receiver<(usize, u32)>,
 }
@@ -135,7 +133,7 @@ impl<'a> Harness<'a> {
         self.at(self.shared.record.now() + time, due);
     }
 
-    /// A way to ask nodes.
+    /// Creates a client transport.
     pub fn fabric(&self) -> Result<Arc<Fabric>, Error> {
         self.cluster.fabric()
     }
@@ -145,10 +143,11 @@ impl<'a> Harness<'a> {
         (Arc::clone(&node.space), node.disk.clone())
     }
 
-    /// Starts clients and those who watch, and lets everything happen until the plan's end.
+    /// Starts the clients and pollers, and runs the plan to its end.
     ///
     /// # Errors
-    /// [`Error`]; what was under way is ended by whoever drops the cluster.
+    /// Returns [`Error`] if the run is interrupted or a fault fails. Dropping the cluster then
+    /// stops everything.
     pub fn run(&mut self) -> Result<(), Error> {
         for (fault, reason) in &self.missing {
             let id = &self.plan.faults[*fault].id;
@@ -247,7 +246,7 @@ impl<'a> Harness<'a> {
         Ok(())
     }
 
-    /// Ends a node without notice.
+    /// Kills a node with `SIGKILL`.
     pub fn end(&mut self, node: usize) {
         self.cluster.nodes[node].kill();
         self.is_down(node);
@@ -268,7 +267,7 @@ impl<'a> Harness<'a> {
         }
     }
 
-    /// A disk that was full has room again.
+    /// Frees the space on a disk that was filled.
     pub fn make_room(&mut self, node: usize) {
         let (space, disk) = self.disk(node);
         if let Err(error) = disk.make_room(&space) {
@@ -293,7 +292,7 @@ impl<'a> Harness<'a> {
         Ok(())
     }
 
-    /// A node that ends by itself does so since its disk failed or is full, or should not.
+    /// Handles nodes that have exited. An exit is a violation unless a fault explains it.
     fn look_at_processes(&mut self) -> Result<(), Error> {
         for node in 0..self.cluster.nodes.len() {
             let Some(status) = self.cluster.nodes[node].ended() else { continue };
@@ -318,13 +317,13 @@ impl<'a> Harness<'a> {
         Ok(())
     }
 
-    /// What faults wait for may have happened.
+    /// Passes newly observed trigger events to the schedule.
     fn look_at_moments(&mut self) {
         let moments = std::mem::take(&mut self.shared.seen().moments);
         moments.into_iter().for_each(|(moment, node)| self.moment(moment, node));
     }
 
-    /// The liveness phase: all links are mended, and the core is healthy.
+    /// Starts the liveness phase: restores all links and heals the core nodes.
     fn heal(&mut self) -> Result<(), Error> {
         let core = match self.plan.core {
             Core::All => (0..self.plan.nodes.len()).collect(),
@@ -338,7 +337,7 @@ impl<'a> Harness<'a> {
                 self.note(node, What::Broken { invariant: "X3", what: what.into() });
                 self.end(node);
             }
-            // One that lost its disk starts once the one that it was is removed.
+            // A node that lost its disk restarts only after its old identity is removed.
             if !self.cluster.nodes[node].is_there() && !self.bad_disks.reborn.contains(&node) {
                 self.after(MILLI, Due::Restarts(node, self.cluster.nodes[node].life));
             }

@@ -1,4 +1,4 @@
-//! What faults do to the machine under a node: its power, its disk, its clock, its cores.
+//! Faults that affect a node's machine: power, disk, clock, CPU and memory.
 
 use super::Error;
 use super::cores::Cores;
@@ -8,11 +8,12 @@ use crate::journal::What;
 use crate::plan::{Action, MILLI, Micros, PlannedFault};
 use crate::schedule::Stage as _;
 
-/// Time between two steps of a clock that drifts: each is under a millisecond.
+/// Interval between the steps that simulate clock drift. Each step is at most a millisecond.
 pub const DRIFT_STEP: Micros = 20 * MILLI;
 
 impl Harness<'_> {
-    /// All at one time: the network first, so that nobody hears that a process ends.
+    /// Cuts the power of all `nodes` at once. The network goes first, so that peers do not see
+    /// connections close.
     pub(super) fn cut_power(&mut self, nodes: &[usize]) -> Result<(), Error> {
         self.dark.extend(nodes);
         self.set_links();
@@ -28,12 +29,13 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// Whether a fault of some kind lasts that hit a node.
+    /// Returns whether an active fault that matches `kind` affects `node`.
     pub(super) fn is_hit(&self, node: usize, kind: impl Fn(&Action) -> bool) -> bool {
         self.schedule.lasting().any(|(_, action, nodes)| kind(action) && nodes.contains(&node))
     }
 
-    /// Has disks serve everybody again: nodes are about to end, which takes syncs and room.
+    /// Ends all slow-disk and disk-full faults, because nodes need to sync and write as they shut
+    /// down.
     pub(super) fn mend_disks(&mut self) {
         for syncs in self.cluster.nodes.iter().filter_map(|node| node.syncs.as_ref()) {
             syncs.wait(0);
@@ -43,7 +45,7 @@ impl Harness<'_> {
         full.into_iter().for_each(|node| self.make_room(node));
     }
 
-    /// Works out from the faults that last how long syncs of each node wait.
+    /// Sets each node's fsync delay from the active faults.
     pub(super) fn set_disks(&self) {
         for (place, node) in self.cluster.nodes.iter().enumerate() {
             let slow = |(_, action, hit): (usize, &Action, &[usize])| match action {
@@ -56,13 +58,13 @@ impl Harness<'_> {
         }
     }
 
-    /// In how many periods these nodes wanted more of a core than they got, since their start.
+    /// Returns the total number of periods in which these nodes have been throttled.
     pub(super) fn starved(&self, nodes: &[usize]) -> u64 {
         let cores = nodes.iter().filter_map(|n| self.cluster.nodes[*n].cores.as_ref());
         cores.map(Cores::starved).sum()
     }
 
-    /// Works out from the faults that last what share of a core each node gets.
+    /// Sets each node's CPU limit from the active faults.
     pub(super) fn set_cores(&self) {
         for (place, node) in self.cluster.nodes.iter().enumerate() {
             let share = |(_, action, hit): (usize, &Action, &[usize])| match action {
@@ -77,7 +79,7 @@ impl Harness<'_> {
         }
     }
 
-    /// Works out from the faults that last how much memory each node gets.
+    /// Sets each node's memory limit from the active faults.
     pub(super) fn set_memory(&self) {
         let limits = |fault: &PlannedFault| matches!(fault.action, Action::MemoryLimit(..));
         if !self.plan.faults.iter().any(limits) {
@@ -92,7 +94,7 @@ impl Harness<'_> {
         }
     }
 
-    /// Moves clocks by what they are off since then, as long as they drift.
+    /// Applies the clock drift accumulated since `since`, if the fault is still active.
     pub(super) fn drift(&mut self, at: usize, since: Micros) -> Result<(), Error> {
         let Some(nodes) = self.schedule.hit(at).map(<[usize]>::to_vec) else { return Ok(()) };
         let Action::ClockDrift(_, ppm) = self.plan.faults[at].action else { return Ok(()) };
@@ -103,13 +105,13 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// Has the clock of a node jump, by so many microseconds.
+    /// Steps a node's clock by `by` microseconds.
     pub(super) fn step_clock(&mut self, node: usize, by: f64) -> Result<(), Error> {
         let off = self.clocks.entry(node).or_default();
         *off += by;
         let text = format!("{:+.6}", *off / 1e6);
         let file = clock_file(&self.cluster.folder.path, &self.cluster.nodes[node].name);
-        // Whole or not at all: the node may read it right now.
+        // Replace the file atomically, because the node may be reading it.
         let new = file.with_extension("next");
         let written = std::fs::write(&new, text).and_then(|()| std::fs::rename(&new, &file));
         written.map_err(|e| Error::host("the file of a clock", e))

@@ -1,22 +1,22 @@
-//! What the host can do, as far as a run needs it, and which faults it therefore cannot have.
+//! Determines which host capabilities a plan needs, and which of its faults the host cannot apply.
 
 use super::probe;
 use crate::experiment::Moment;
 use crate::plan::{Action, Plan, When};
 use std::path::{Path, PathBuf};
 
-/// What a run may use.
+/// The host capabilities that a run uses.
 #[derive(Clone, Debug, Default)]
 pub struct Means {
-    /// Nodes get file systems of their own.
+    /// Whether nodes get their own file systems.
     pub disks: bool,
-    /// Syncs of nodes can be made to wait.
+    /// Whether fsync calls can be delayed.
     pub syncs: bool,
-    /// Nodes can be held to a share of a core.
+    /// Whether CPU time can be limited.
     pub cores: bool,
-    /// The library that shifts clocks, if one is shifted.
+    /// The path of libfaketime, if the plan has clock faults.
     pub clock: Option<PathBuf>,
-    /// Faults that cannot be applied, by place, with the reason.
+    /// The plan indices of the faults that cannot be applied, with the reason.
     pub missing: Vec<(usize, String)>,
 }
 
@@ -29,8 +29,8 @@ const fn needs_disk(action: &Action) -> bool {
 }
 
 impl Means {
-    /// Looks at what a plan needs, and tries what of that the host can do. `older` is whether there
-    /// is a program to upgrade from.
+    /// Probes the capabilities that `plan` needs. `has_older` is whether there is a binary to
+    /// upgrade from.
     pub fn of(plan: &Plan, older: bool) -> Self {
         let any = |needs: fn(&Action) -> bool| plan.faults.iter().any(|f| needs(&f.action));
         let mut means = Self::default();
@@ -68,20 +68,20 @@ impl Means {
         means
     }
 
-    /// What a node's process is told by its environment: where its clock is read from.
+    /// Returns the environment variables that put a node's wall clock under the harness's control.
     pub fn environment(&self, folder: &Path, name: &str) -> Vec<(String, PathBuf)> {
         let Some(library) = &self.clock else { return Vec::new() };
         vec![
             ("LD_PRELOAD".into(), library.clone()),
             ("FAKETIME_TIMESTAMP_FILE".into(), clock_file(folder, name)),
-            // It is read anew each time, and timers go on as they are.
+            // Reread the offset on every call, and leave monotonic timers alone.
             ("FAKETIME_NO_CACHE".into(), "1".into()),
             ("DONT_FAKE_MONOTONIC".into(), "1".into()),
         ]
     }
 }
 
-/// Where it is written how far a node's clock is off.
+/// Returns the path of the file that holds a node's clock offset.
 pub fn clock_file(folder: &Path, name: &str) -> PathBuf {
     folder.join(format!("{name}.clock"))
 }

@@ -1,4 +1,4 @@
-//! One real node: its namespace, its disk and its process.
+//! A real node: its namespace, disk and process.
 
 use super::cores::Cores;
 use super::disk::Disk;
@@ -13,24 +13,21 @@ use std::process::{Child, Command, ExitStatus, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
-/// How long a node may take to end when it is told to.
+/// Time allowed for a graceful shutdown.
 pub const END_TIME: Duration = Duration::from_secs(15);
 
-/// A node.
+/// A node of the test cluster. Its process is killed on drop.
 pub struct Node {
-    /// Its name.
     pub name: String,
-    /// Where it lives.
     pub space: Arc<Space>,
-    /// Its state.
     pub disk: Disk,
-    /// What it syncs, if that can be made to wait.
+    /// Delays the node's fsync calls, if the plan needs that.
     pub syncs: Option<Syncs>,
-    /// What it may have of the cores, if that can be limited.
+    /// Limits the node's CPU time, if the plan needs that.
     pub cores: Option<Cores>,
-    /// Grows with each start.
+    /// Incremented at each start.
     pub life: u32,
-    /// What else its process is told by the environment.
+    /// Additional environment variables.
     pub environment: Vec<(String, PathBuf)>,
     executable: PathBuf,
     folder: PathBuf,
@@ -38,7 +35,7 @@ pub struct Node {
 }
 
 impl Node {
-    /// One that does not run. Its configuration is `NAME.toml` in the folder.
+    /// Creates a stopped node. Its configuration is `NAME.toml`, next to its data directory.
     pub fn new(name: &str, space: Arc<Space>, disk: Disk, executable: &Path) -> Self {
         let folder = disk.folder.parent().unwrap_or(Path::new(".")).to_owned();
         let (name, executable) = (name.to_owned(), executable.to_owned());
@@ -46,10 +43,10 @@ impl Node {
         Self { name, space, disk, syncs, cores, life, environment, executable, folder, child }
     }
 
-    /// Starts its process. `founds` makes the first node of a cluster of it.
+    /// Starts the process. With `bootstrap`, it creates a new cluster.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the process cannot be started.
     pub fn start(&mut self, founds: bool) -> Result<(), Error> {
         let child = self.spawn(founds, &self.log())?;
         let child = self.child.insert(child);
@@ -57,15 +54,16 @@ impl Node {
         self.cores.as_ref().map_or(Ok(()), |cores| cores.take(child.id()))
     }
 
-    /// Starts another process with all that this one has, which must refuse.
+    /// Starts a second process with the same configuration, which is expected to exit with an
+    /// error.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the process cannot be started.
     pub fn start_second(&self) -> Result<Child, Error> {
         self.spawn(false, &self.folder.join(format!("{}-second.log", self.name)))
     }
 
-    /// Is that program from its next start on.
+    /// Sets the binary for future starts.
     pub fn becomes(&mut self, executable: &Path) {
         executable.clone_into(&mut self.executable);
     }
@@ -81,44 +79,45 @@ impl Node {
         }
         command.envs(self.environment.iter().cloned());
         command.stdin(Stdio::null()).stdout(log).stderr(errors);
-        // Ctrl-C is for the harness alone, which ends its nodes.
+        // Ctrl-C must reach only the harness, which then stops its nodes.
         command.process_group(0);
         sys::end_with_parent(&mut command);
         let child = self.space.run(move || command.spawn()).get()?;
         child.map_err(|e| Error::host("a node's process", e))
     }
 
-    /// The file of what it says.
+    /// Returns the path of the node's log file.
     pub fn log(&self) -> PathBuf {
         self.folder.join(format!("{}.log", self.name))
     }
 
-    /// What it has said.
+    /// Returns the contents of the node's log file.
     pub fn said(&self) -> String {
         let bytes = std::fs::read(self.log()).unwrap_or_default();
         String::from_utf8_lossy(&bytes).into_owned()
     }
 
-    /// Its process, while there is one.
+    /// Returns the PID, if there is a process.
     pub fn process(&self) -> Option<u32> {
         self.child.as_ref().map(Child::id)
     }
 
-    /// Whether it runs or stands still.
+    /// Returns whether the node has a process, running or paused.
     pub const fn is_there(&self) -> bool {
         self.child.is_some()
     }
 
-    /// How it ended, if it did by itself.
+    /// Returns the exit status if the process has exited since the last call.
     pub fn ended(&mut self) -> Option<ExitStatus> {
         let status = self.child.as_mut()?.try_wait().ok().flatten()?;
         self.child = None;
         Some(status)
     }
 
-    /// Lets it have so much memory from now on, in MiB, or what it wants: what it may write to of
-    /// what it asks the kernel for, which is more than it uses. A group of processes could count
-    /// that, but those that manage services have them for their own.
+    /// Limits the process's data segment to `mib` MiB, or lifts the limit.
+    ///
+    /// `RLIMIT_DATA` counts all writable private mappings, which exceeds the resident memory. A
+    /// cgroup would count actual use, but service managers own the memory cgroups.
     pub fn limit_memory(&self, mib: Option<u64>) {
         let most = Rlimit { current: mib.map(|mib| mib << 20), maximum: None };
         if let Some(process) = self.process().and_then(|id| Pid::from_raw(id as i32)) {
@@ -126,7 +125,7 @@ impl Node {
         }
     }
 
-    /// Ends it without notice.
+    /// Kills the process with `SIGKILL`.
     pub fn kill(&mut self) {
         if let Some(mut child) = self.child.take() {
             let _ended_before = child.kill();
@@ -134,7 +133,6 @@ impl Node {
         }
     }
 
-    /// Sends it a signal.
     pub fn signal(&self, signal: Signal) {
         let process = self.process().and_then(|id| Pid::from_raw(id as i32));
         if let Some(process) = process {
@@ -142,7 +140,7 @@ impl Node {
         }
     }
 
-    /// Waits until it has ended after it was told to; whether it did.
+    /// Waits for the process to exit. Kills it and returns `false` on timeout.
     pub fn ends(&mut self) -> bool {
         let since = Instant::now();
         while self.child.is_some() && self.ended().is_none() {

@@ -1,4 +1,4 @@
-//! What the harness does as an operator would.
+//! Operator commands issued by the harness.
 
 use cluster::control::{ControlRequest, ControlResponse, ask};
 use cluster::fabric::Fabric;
@@ -6,13 +6,13 @@ use regions::control_log::{Client, Command, Request};
 use regions::orders::{Order, command};
 use std::time::Duration;
 
-/// How long a change may take: others have to take over what the node owned.
+/// Time allowed for a change, which may include handing over a node's workloads.
 const CHANGE_TIME: Duration = Duration::from_secs(15);
 
-/// How often it is asked for.
+/// Number of attempts per node.
 const TRIES: u32 = 6;
 
-/// Notes an order for a region in the control log, or takes it back; whether it was done.
+/// Sets or clears a region's order in the control log. Returns whether it was committed.
 pub async fn order(
     fabric: &Fabric,
     addresses: &[String],
@@ -22,7 +22,7 @@ pub async fn order(
     propose(fabric, addresses, command(region, order)).await
 }
 
-/// Has a command done; whether it was.
+/// Proposes a command, trying each node in turn. Returns whether it was accepted.
 pub async fn propose(fabric: &Fabric, addresses: &[String], command: Command) -> bool {
     let nonce = host::entropy::random();
     let client = Client { opened: 0, nonce };

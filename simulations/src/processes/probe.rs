@@ -1,5 +1,5 @@
-//! What this host can do to real nodes: each ability is tried, in a namespace and a folder that are
-//! gone afterwards.
+//! Probes the host for the capabilities that the process world needs. Each one is tested in a
+//! temporary namespace and directory.
 
 use super::cores::Cores;
 use super::disk::{Disk, run};
@@ -17,7 +17,7 @@ use std::process::{Command, Stdio};
 use std::sync::Arc;
 use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
-/// Where distributions put the library that shifts clocks.
+/// The paths at which distributions install libfaketime.
 const CLOCKS: [&str; 5] = [
     "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1",
     "/usr/lib/aarch64-linux-gnu/faketime/libfaketimeMT.so.1",
@@ -26,28 +26,28 @@ const CLOCKS: [&str; 5] = [
     "/usr/local/lib/faketime/libfaketimeMT.so.1",
 ];
 
-/// How far a clock is shifted to try it, in seconds.
+/// The test clock offset, in seconds.
 const SHIFT: u64 = 86_400;
 
-/// Memory and disk that a run of nine nodes takes, in MiB.
+/// Memory and disk space needed for a run with nine nodes, in MiB.
 const ROOM: (u64, u64) = (2_048, 2_048);
 
-/// One thing that a host can do or not.
+/// The result of probing one host capability.
 #[derive(Clone, Debug, Serialize)]
 pub struct Ability {
-    /// What.
+    /// The capability's name.
     pub ability: &'static str,
-    /// Whether it can.
+    /// Whether the host has it.
     pub can: bool,
-    /// What was seen, or why it cannot.
+    /// The observation, or the reason for the failure.
     pub seen: String,
-    /// Kinds of faults that need it.
+    /// The fault kinds that need it.
     pub serves: &'static str,
-    /// What would make it possible.
+    /// A hint on how to enable it.
     pub help: &'static str,
 }
 
-/// Tries all abilities.
+/// Probes all capabilities.
 pub fn all() -> Vec<Ability> {
     let of = |ability, tried: Result<String, String>, serves, help| Ability {
         ability,
@@ -114,7 +114,7 @@ fn devices() -> Result<String, String> {
     device.map(|_| format!("made one at {}", address(0))).map_err(|e| e.to_string())
 }
 
-/// Without the way to this very command.
+/// Formats an error without its hint to run this very command.
 fn told(error: &super::Error) -> String {
     match error {
         super::Error::Host { what, error } => format!("{what}: {error}"),
@@ -134,7 +134,7 @@ fn pauses() -> Result<String, String> {
     {
         for _ in 0..100 {
             let stat = std::fs::read_to_string(format!("/proc/{}/stat", child.id()));
-            // After the name, which is in brackets, comes the state.
+            // The state follows the parenthesized process name.
             let stat = stat.unwrap_or_default();
             if stat.rsplit_once(") ").is_some_and(|(_, rest)| rest.starts_with('T')) {
                 seen = Ok("SIGSTOP and SIGCONT".into());
@@ -148,7 +148,7 @@ fn pauses() -> Result<String, String> {
     seen
 }
 
-/// A folder for one trial.
+/// A temporary directory for one probe.
 struct Trial(PathBuf);
 
 impl Trial {
@@ -165,10 +165,10 @@ impl Drop for Trial {
     }
 }
 
-/// Cuts the power of a file system: what was synced has to be there, and the rest not.
+/// Checks that a simulated power cut preserves synced data and loses unsynced data.
 ///
 /// # Errors
-/// Why it cannot be done, for people.
+/// Returns a human-readable reason.
 pub fn disks() -> Result<(), String> {
     let trial = Trial::new("disk").map_err(|e| e.to_string())?;
     let space = Arc::new(Space::open("probe", true).map_err(|e| told(&e))?);
@@ -198,10 +198,10 @@ pub fn disks() -> Result<(), String> {
     }
 }
 
-/// Has a sync wait for a while.
+/// Checks that an fsync can be delayed.
 ///
 /// # Errors
-/// Why it cannot be done, for people.
+/// Returns a human-readable reason.
 pub fn syncs() -> Result<(), String> {
     let trial = Trial::new("syncs").map_err(|e| e.to_string())?;
     let space = Space::open("probe", false).map_err(|e| told(&e))?;
@@ -218,7 +218,7 @@ pub fn syncs() -> Result<(), String> {
     if took >= time { Ok(()) } else { Err(format!("a sync took {took:?}")) }
 }
 
-/// The library that shifts clocks, if there is one that does.
+/// Returns the path of a working libfaketime, if there is one.
 pub fn clock_library() -> Option<PathBuf> {
     let all = CLOCKS.iter().map(PathBuf::from);
     all.filter(|path| path.exists()).find(|path| shifts(path).is_ok())
@@ -229,7 +229,7 @@ fn clocks() -> Result<String, String> {
     found.ok_or_else(|| "libfaketime is not there".into())
 }
 
-/// Whether a program's clock is off under it.
+/// Checks that `library` shifts a child process's clock.
 fn shifts(library: &Path) -> Result<(), String> {
     let trial = Trial::new("clock").map_err(|e| e.to_string())?;
     let file = trial.0.join("clock");
@@ -243,10 +243,10 @@ fn shifts(library: &Path) -> Result<(), String> {
     if off < 60 { Ok(()) } else { Err(format!("a clock was off by {off} s")) }
 }
 
-/// Has a process that wants all of a core get less.
+/// Checks that a busy process can be throttled.
 ///
 /// # Errors
-/// Why it cannot be done, for people.
+/// Returns a human-readable reason.
 pub fn cores() -> Result<(), String> {
     let cores = Cores::of("probe").map_err(|e| told(&e))?;
     cores.limit(Some(0.05)).map_err(|e| told(&e))?;

@@ -1,5 +1,4 @@
-//! What programs nodes are: they become a newer one while the cluster runs, and another process is
-//! started beside one, as happens to operators.
+//! Faults that involve the node binary: rolling upgrades and accidental double starts.
 
 use super::Error;
 use super::harness::{Due, Harness};
@@ -9,11 +8,11 @@ use crate::plan::{Action, Micros, SECOND};
 use rustix::process::Signal;
 use std::process::ExitStatus;
 
-/// How long a process may take to refuse a state that another one has open.
+/// Time allowed for a second process to exit after finding the state locked.
 const REFUSES: Micros = 5 * SECOND;
 
 impl Harness<'_> {
-    /// A node has ended without being told to, and nothing it met excuses that.
+    /// Records a violation for a node that exited without cause.
     pub(super) fn ended_by_itself(&self, node: usize, status: ExitStatus) {
         let said = self.cluster.nodes[node].said();
         let last = said.lines().next_back().unwrap_or_default().trim().to_owned();
@@ -23,7 +22,8 @@ impl Harness<'_> {
         self.note(node, What::Broken { invariant, what });
     }
 
-    /// Has a node end as it does for whoever manages services, and come back as the newer program.
+    /// Stops a node with `SIGTERM`, as a service manager would, and restarts it with the newer
+    /// binary.
     pub(super) fn upgrade(&mut self, node: usize, restart: Option<Micros>) {
         let newer = &self.options.executable;
         self.cluster.nodes[node].becomes(newer);
@@ -33,7 +33,7 @@ impl Harness<'_> {
         self.after(END_TIME.as_micros() as Micros, Due::HasEnded(node, life));
     }
 
-    /// A node that was told to end must have done so by now.
+    /// Checks that a node has exited after `SIGTERM`.
     pub(super) fn has_ended(&mut self, node: usize, life: u32) {
         let known = &self.cluster.nodes[node];
         if !known.is_there() || known.life != life {
@@ -52,7 +52,7 @@ impl Harness<'_> {
         self.restart_all(&[node], restart);
     }
 
-    /// Starts a second process with all that a node has.
+    /// Starts a second process with a node's configuration.
     pub(super) fn start_second(&mut self, fault: usize, node: usize) -> Result<(), Error> {
         let second = self.cluster.nodes[node].start_second()?;
         if let Some(mut before) = self.seconds.insert(node, second) {
@@ -64,7 +64,7 @@ impl Harness<'_> {
         Ok(())
     }
 
-    /// The second process of a node must have ended by now, with an error.
+    /// Checks that a node's second process has exited with an error.
     pub(super) fn has_refused(&mut self, fault: usize, node: usize, life: u32) {
         let Some(mut second) = self.seconds.remove(&node) else { return };
         let status = second.try_wait().ok().flatten();
@@ -78,7 +78,7 @@ impl Harness<'_> {
             let what = "a second process went on with what a node has that runs".into();
             self.note(node, What::Broken { invariant: "X3", what });
         } else {
-            // It may have found a node that had ended, and nobody knows which of both it was.
+            // The first process may have exited in the meantime, so the result proves nothing.
             self.note(None, What::FaultMissed { fault });
         }
     }

@@ -1,8 +1,8 @@
-//! The network between nodes as a queue of packets: who gets which packet when. It knows no clock
-//! and no device; [`super::emulator`] drives it.
+//! The network model of the process world: a queue that decides whether and when each packet
+//! arrives. It has no clock and does no I/O; [`super::emulator`] drives it.
 //!
-//! What happens to the n-th packet of a link is drawn from the seed, the link and n. Packets of a
-//! link keep their order; one that arrives twice arrives late the second time.
+//! The fate of the n-th packet on a link derives from the seed, the link and n. Packets on a link
+//! stay in order unless a fault reorders them. A duplicate arrives late.
 
 use super::tcp::{Fate, Memory, corrupt};
 use crate::plan::{MILLI, Micros, PlannedLink, SECOND, unit};
@@ -11,19 +11,19 @@ use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 use threat::entropy::mix64;
 
-/// Packets of all links that may be on their way: more than links with long delays hold.
+/// Maximum packets in flight on all links. This is more than even high-latency links hold.
 const FLYING: usize = 65_536;
 
-/// Packets that a clogged link holds back: more are lost, as in a full buffer.
+/// Maximum packets held by a clogged link. Further ones are dropped.
 const HELD: usize = 4_096;
 
-/// How long packets wait for a narrow link at most: more are lost, as in a full buffer.
+/// Maximum queueing delay on a bandwidth-limited link. Further packets are dropped.
 const BUFFER: Micros = SECOND;
 
-/// How late a packet is at most that is overtaken.
+/// Maximum extra delay of a reordered packet.
 const OVERTAKEN: Micros = 20 * MILLI;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const JITTER: u64 = 1;
 const LOSS: u64 = 2;
 const AGAIN: u64 = 3;
@@ -39,7 +39,7 @@ struct Flying {
     packet: Vec<u8>,
 }
 
-/// All links between all ends.
+/// The packets in flight on all links.
 #[derive(Debug)]
 pub struct Queue {
     ends: usize,
@@ -47,9 +47,9 @@ pub struct Queue {
     ways: Vec<PlannedLink>,
     troubles: Vec<Trouble>,
     sent: Vec<u64>,
-    /// By link: when the last one arrives.
+    /// Arrival time of the last packet, by link.
     last: Vec<Micros>,
-    /// By link: until when a narrow one is taken by packets that went before.
+    /// The time until which each bandwidth-limited link is busy.
     taken: Vec<Micros>,
     flying: BinaryHeap<Reverse<Flying>>,
     held: Vec<Flying>,
@@ -59,7 +59,7 @@ pub struct Queue {
 }
 
 impl Queue {
-    /// Links between ends, each as `way` says.
+    /// Creates a full mesh of `endpoints`, with the link properties given by `base_link`.
     pub fn new(ends: usize, seed: u64, way: impl Fn(usize, usize) -> PlannedLink) -> Self {
         let pairs = (0..ends * ends).map(|at| (at / ends, at % ends));
         Self {
@@ -78,17 +78,16 @@ impl Queue {
         }
     }
 
-    /// How many there are.
     pub const fn ends(&self) -> usize {
         self.ends
     }
 
-    /// Packets that arrived so far.
+    /// Returns the number of packets delivered.
     pub const fn delivered(&self) -> u64 {
         self.delivered
     }
 
-    /// A packet leaves one end for another.
+    /// Enqueues a packet and applies its link's faults.
     pub fn send(&mut self, now: Micros, (from, to): (usize, usize), mut packet: Vec<u8>) {
         let link = from * self.ends + to;
         let number = self.sent[link];
@@ -139,8 +138,8 @@ impl Queue {
         self.flying.push(Reverse(flying));
     }
 
-    /// When all of a packet is on its way: packets pass a narrow link one after the other. Nothing
-    /// if too much waits for it.
+    /// Reserves the link for a packet and returns the time at which its transmission completes, or
+    /// `None` if the link's buffer is full.
     fn leaves(&mut self, now: Micros, link: usize, bytes: usize) -> Option<Micros> {
         let Some(kbit) = self.troubles[link].kbit else { return Some(now) };
         let free = self.taken[link].max(now);
@@ -151,11 +150,11 @@ impl Queue {
         Some(self.taken[link])
     }
 
-    /// The next packet that has arrived by now, and where.
+    /// Returns the next packet that is due by `now`, with its destination.
     pub fn arrived(&mut self, now: Micros) -> Option<(usize, Vec<u8>)> {
         while self.flying.peek().is_some_and(|Reverse(next)| next.at <= now) {
             let Reverse(next) = self.flying.pop()?;
-            // What was on its way when the link was cut is lost.
+            // Packets in flight on a link that has been cut are lost.
             if !self.troubles[next.from * self.ends + next.to].cut {
                 self.delivered += 1;
                 return Some((next.to, next.packet));
@@ -164,22 +163,23 @@ impl Queue {
         None
     }
 
-    /// When the next one arrives.
+    /// Returns the arrival time of the next packet.
     pub fn next(&self) -> Option<Micros> {
         self.flying.peek().map(|Reverse(next)| next.at)
     }
 
-    /// Forgets the connections between ends; who uses them is `told`, or not.
+    /// Drops the existing connections between `pairs`, with a TCP reset or silently.
     pub fn forget_connections(&mut self, pairs: &[(usize, usize)], told: bool) {
         self.connections.forget(pairs, told);
     }
 
-    /// Who uses a forgotten connection is told from now on.
+    /// From now on, answers packets of dropped connections with a reset.
     pub fn tell_of_forgotten(&mut self) {
         self.connections.tell();
     }
 
-    /// Changes all links to what `trouble` says; what a link held back goes on if it may.
+    /// Sets the faults of every link, and releases the packets held by links that are no longer
+    /// clogged.
     pub fn trouble(&mut self, now: Micros, trouble: impl Fn(usize, usize) -> Trouble) {
         for at in 0..self.troubles.len() {
             self.troubles[at] = trouble(at / self.ends, at % self.ends);
@@ -261,7 +261,7 @@ mod tests {
     fn so_many_bits_pass_a_narrow_link_and_what_waits_too_long_is_lost() {
         let mut queue = Queue::new(2, 1, |_, _| WAY);
         queue.trouble(0, |_, _| Trouble { kbit: Some(80), ..Trouble::default() });
-        // 1,000 bytes take a tenth of a second: eleven leave or wait for no longer than one.
+        // Each packet takes 100 ms, so eleven fit within the one-second buffer.
         for n in 0..20 {
             queue.send(0, (0, 1), vec![n; 1_000]);
         }

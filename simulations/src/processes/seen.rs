@@ -1,4 +1,4 @@
-//! What the harness has written down and what it sees of the nodes, shared by its tasks.
+//! State shared by the harness's tasks: the journal and the latest observations of the nodes.
 
 use crate::experiment::Moment;
 use crate::journal::{Entry, Journal, What};
@@ -9,51 +9,51 @@ use std::time::{Duration, Instant};
 use threat::ThreatId;
 use threat::lock;
 
-/// The journal of a run under way.
+/// The journal of a run in progress, with its clock.
 pub struct Record {
     start: Instant,
     journal: Mutex<Journal>,
 }
 
 impl Record {
-    /// An empty one that begins now.
+    /// Creates an empty journal and starts the clock.
     pub fn begin() -> Self {
         Self { start: Instant::now(), journal: Mutex::default() }
     }
 
     fn lock(&self) -> MutexGuard<'_, Journal> {
-        // No code that holds it leaves it half changed.
+        // No holder of the lock can leave the journal in an inconsistent state.
         lock(&self.journal)
     }
 
-    /// The time of the run.
+    /// Returns the time since the start of the run.
     pub fn now(&self) -> Micros {
         self.start.elapsed().as_micros() as Micros
     }
 
-    /// How long it is until a time of the run.
+    /// Returns the time remaining until `at`.
     pub fn until(&self, at: Micros) -> Duration {
         Duration::from_micros(at.saturating_sub(self.now()))
     }
 
-    /// Notes something now.
+    /// Records an event at the current time.
     pub fn note(&self, who: impl Into<Option<usize>>, what: What) {
         let mut journal = self.lock();
         let at = self.now();
         journal.note(at, who, what);
     }
 
-    /// Notes something once the run is over: at its end.
+    /// Records an event at a given time. Used for the final state, after the run has ended.
     pub fn note_at(&self, at: Micros, who: impl Into<Option<usize>>, what: What) {
         self.lock().note(at, who, what);
     }
 
-    /// Looks at what is there.
+    /// Calls `read` with the entries recorded so far.
     pub fn look<T>(&self, look: impl FnOnce(&[Entry]) -> T) -> T {
         look(&self.lock().entries)
     }
 
-    /// Takes all of it, in the order of time.
+    /// Takes the journal, sorted by time.
     pub fn take(&self) -> Journal {
         let mut journal = std::mem::take(&mut *self.lock());
         journal.entries.sort_by_key(|entry: &Entry| entry.at);
@@ -61,56 +61,54 @@ impl Record {
     }
 }
 
-/// What is known of one node.
+/// The latest observations of one node.
 #[derive(Clone, Debug, Default)]
 pub struct Known {
-    /// Its id in the cluster; 0 until it was heard of.
+    /// The node ID, or 0 until the node has responded.
     pub id: u64,
-    /// Its process.
+    /// The PID, if the node is up.
     pub process: Option<u32>,
-    /// The last term that it was seen to lead.
+    /// The last term in which the node was seen as leader.
     pub led: u64,
-    /// The last index that it was seen to have applied; 0 until it answered since its start.
+    /// The last applied index, or 0 until the node has responded since its start.
     pub applied: u64,
-    /// For how many workloads it may act.
+    /// Number of workloads with a valid lease.
     pub acts: u32,
-    /// The most memory that it had, in bytes.
+    /// Peak memory, in bytes.
     pub memory: u64,
 }
 
-/// What is known of all.
+/// The latest observations of the cluster.
 #[derive(Clone, Debug, Default)]
 pub struct Seen {
-    /// By place.
+    /// By plan index.
     pub nodes: Vec<Known>,
-    /// Who leads, and the term.
+    /// The leader's term and node index.
     pub leader: Option<(u64, usize)>,
-    /// Ids of owners by workload.
+    /// Owner IDs, by workload.
     pub owners: BTreeMap<u32, u64>,
-    /// Threats that analysts may speak of.
+    /// Findings that analysts may triage.
     pub threats: Vec<ThreatId>,
-    /// How many times more clients send.
+    /// Multiplier for the client request rate.
     pub burst: f64,
-    /// What happened that faults may wait for, since it was looked at last.
+    /// Trigger events that have not been passed to the schedule yet.
     pub moments: Vec<(Moment, usize)>,
 }
 
-/// The same for all tasks.
+/// The state shared by all harness tasks.
 pub struct Shared {
-    /// The journal.
     pub record: Record,
     seen: Mutex<Seen>,
 }
 
 impl Shared {
-    /// Nothing is known yet of so many nodes.
     pub fn new(nodes: usize) -> Self {
         let known = vec![Known::default(); nodes];
         let seen = Seen { nodes: known, burst: 1.0, ..Seen::default() };
         Self { record: Record::begin(), seen: Mutex::new(seen) }
     }
 
-    /// Looks at it, or changes it.
+    /// Locks the observations.
     pub fn seen(&self) -> MutexGuard<'_, Seen> {
         lock(&self.seen)
     }

@@ -1,5 +1,5 @@
-//! A thread that lives in namespaces of its own and does there what it is told. Processes that it
-//! starts live there, too. Nothing has a name: with the thread and its children all of it is gone.
+//! A worker thread in its own network and mount namespaces. Processes that it spawns inherit them.
+//! The namespaces are anonymous, so they disappear with the thread and its children.
 
 use super::Error;
 use super::sys;
@@ -9,30 +9,30 @@ use std::thread::JoinHandle;
 
 type Job = Box<dyn FnOnce() + Send>;
 
-/// The thread. Dropping it waits for what it does.
+/// A thread that runs jobs inside its namespaces. Dropping it waits for the queued jobs.
 pub struct Space {
     jobs: Option<mpsc::Sender<Job>>,
     thread: Option<JoinHandle<()>>,
 }
 
-/// An answer that is on its way.
+/// The pending result of a job.
 pub struct Coming<T>(mpsc::Receiver<T>);
 
 impl<T> Coming<T> {
-    /// Waits for it.
+    /// Blocks until the job has finished.
     ///
     /// # Errors
-    /// [`Error::Gone`] when the thread has ended.
+    /// Returns [`Error::ThreadExited`] if the thread has exited.
     pub fn get(self) -> Result<T, Error> {
         self.0.recv().map_err(|_| Error::Gone)
     }
 }
 
 impl Space {
-    /// Opens one, with its own view of what is mounted if `mounts`.
+    /// Creates a network namespace, and also a mount namespace if `mounts` is set.
     ///
     /// # Errors
-    /// [`Error::Host`] when the host lets no namespace be made.
+    /// Returns [`Error::Host`] if the host does not permit that.
     pub fn open(name: &str, mounts: bool) -> Result<Self, Error> {
         let (jobs, todo) = mpsc::channel::<Job>();
         let work = move || todo.into_iter().for_each(|job| job());
@@ -42,7 +42,7 @@ impl Space {
         let left = space.run(move || {
             sys::leave(mounts)?;
             if mounts {
-                // What is mounted here is nobody else's business.
+                // Keep mounts from propagating to the host.
                 let all = MountPropagationFlags::PRIVATE | MountPropagationFlags::REC;
                 mount_change("/", all)?;
             }
@@ -52,10 +52,10 @@ impl Space {
         Ok(space)
     }
 
-    /// Has something done there; it is done after what it was told before.
+    /// Queues `job` to run in the namespaces. Jobs run in order.
     pub fn run<T: Send + 'static>(&self, job: impl FnOnce() -> T + Send + 'static) -> Coming<T> {
         let (tell, told) = mpsc::sync_channel(1);
-        // Who does not wait for the answer does not want it.
+        // The caller may have discarded the result.
         let job = move || drop(tell.send(job()));
         if let Some(jobs) = &self.jobs {
             let _gone = jobs.send(Box::new(job));

@@ -1,5 +1,5 @@
-//! Slow disks: each sync of a file by a node waits before the kernel begins it. The kernel asks a
-//! thread of the harness about each, so that this needs nothing of the disk itself.
+//! Slow disks. A seccomp filter suspends each of a node's fsync calls until a harness thread
+//! releases it, so no support from the disk is needed.
 
 use super::space::Space;
 use super::{Error, sys};
@@ -11,14 +11,15 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, Instant};
 
-/// The syncs of all that lives in a space.
+/// Controls the fsync delay of all processes in a namespace.
 pub struct Syncs(Arc<AtomicU64>);
 
 impl Syncs {
-    /// Those of a space, which wait for nothing yet. Processes that it started before are left out.
+    /// Installs the filter on the namespace's thread, initially with no delay. Processes started
+    /// earlier are not affected.
     ///
     /// # Errors
-    /// [`Error::Host`].
+    /// Returns [`Error::Host`] if the filter cannot be installed.
     pub fn of(space: &Space) -> Result<Self, Error> {
         let host = |error| Error::host("a filter of system calls", error);
         let syncs = space.run(sys::hold_syncs).get()?.map_err(host)?;
@@ -29,13 +30,13 @@ impl Syncs {
         Ok(Self(wait))
     }
 
-    /// Each waits so long from now on.
+    /// Sets the delay of future fsync calls.
     pub fn wait(&self, time: Micros) {
         self.0.store(time, Ordering::Relaxed);
     }
 }
 
-/// Lets each go on once it has waited, until nobody is left who could want one.
+/// Releases each call after the current delay, until no process uses the filter any more.
 fn let_go(syncs: &OwnedFd, wait: &AtomicU64) {
     let mut waiting: BTreeSet<(Instant, u64)> = BTreeSet::new();
     loop {

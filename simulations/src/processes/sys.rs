@@ -1,10 +1,8 @@
-//! What the kernel is asked for that no safe call of the standard library or of rustix covers:
-//! namespaces for a thread, a TUN device, the address of an interface, the shutdown of a file
-//! system, a word before each sync, and children that end with their parent.
+//! System calls that neither std nor rustix exposes safely: per-thread namespaces, TUN devices,
+//! interface addresses, file system shutdown, fsync interception and the parent-death signal.
 //!
-//! All `unsafe` of the harness is here. Each request hands the kernel a value of the size and
-//! layout that the request's number stands for, which the kernel copies; no pointer outlives a
-//! call.
+//! All of the harness's `unsafe` code is here. Each ioctl passes a value with the size and layout
+//! that its opcode specifies. The kernel copies the value, and no pointer outlives a call.
 
 #![allow(
     unsafe_code,
@@ -22,7 +20,7 @@ use std::os::fd::{AsFd, FromRawFd as _, OwnedFd};
 use std::os::unix::process::CommandExt as _;
 use std::process::Command;
 
-/// The name of every TUN device: each is alone in its namespace.
+/// The name of every TUN device. Each is alone in its namespace.
 const NAME: &[u8] = b"wf0";
 
 /// `TUNSETIFF`, `linux/if_tun.h`.
@@ -37,16 +35,16 @@ const SHUT_DOWN: Opcode = opcode::read::<u32>(b'X', 125);
 const NEXT_CALL: Opcode = opcode::read_write::<Call>(b'!', 0);
 const ANSWER_CALL: Opcode = opcode::read_write::<Answer>(b'!', 1);
 
-/// `IFF_TUN | IFF_NO_PI`: packets as they are.
+/// `IFF_TUN | IFF_NO_PI`: raw IP packets without a prefix.
 const TUN: u16 = 0x1001;
 /// `IFF_UP | IFF_RUNNING`.
 const UP: u16 = 0x41;
-/// `EXT4_GOING_FLAGS_NOLOGFLUSH`: nothing more is written, not even the file system's own log.
+/// `EXT4_GOING_FLAGS_NOLOGFLUSH`: flush neither data nor the file system's journal.
 const AT_ONCE: u32 = 2;
 /// `AF_INET`.
 const INTERNET: u16 = 2;
 
-/// `struct ifreq`, `linux/if.h`: a name, and what is said of the interface.
+/// `struct ifreq`, `linux/if.h`: an interface name and a request-specific union.
 #[repr(C)]
 struct Interface {
     name: [u8; 16],
@@ -61,7 +59,7 @@ impl Interface {
         request
     }
 
-    /// `struct sockaddr_in` of an address.
+    /// Builds a request that holds `address` as a `struct sockaddr_in`.
     fn address(name: &[u8], address: Ipv4Addr) -> Self {
         let [a, b] = INTERNET.to_ne_bytes();
         let [w, x, y, z] = address.octets();
@@ -69,7 +67,7 @@ impl Interface {
     }
 }
 
-/// `struct seccomp_notif`: the number of a call that waits, and what it is.
+/// `struct seccomp_notif`: the ID and details of a suspended system call.
 #[repr(C)]
 #[derive(Default)]
 struct Call {
@@ -87,31 +85,29 @@ struct Answer {
 }
 
 fn ask<const REQUEST: Opcode, T>(fd: impl AsFd, value: T) -> io::Result<()> {
-    // SAFETY: `ask` is private, and each caller gives the type that the kernel reads for the
-    // request: `struct ifreq` for those of interfaces, a 32-bit number for the shutdown,
-    // `struct seccomp_notif_resp` for the answer to a call.
+    // SAFETY: `set` is private, and each caller passes the type that the kernel reads for the
+    // opcode: `struct ifreq` for interface requests, a `u32` for the shutdown, and `struct
+    // seccomp_notif_resp` for a notification response.
     unsafe { ioctl(fd, Setter::<REQUEST, T>::new(value)) }.map_err(Into::into)
 }
 
-/// Gives the calling thread a network of its own, in which there is nothing, and with `mounts` its
-/// own view of what is mounted. Children of the thread are in the same; it all goes with the last
-/// of them.
+/// Moves the calling thread into a new, empty network namespace, and into a new mount namespace if
+/// `mounts` is set. Its children inherit both, and the namespaces disappear with their last member.
 ///
 /// # Errors
-/// Not root, or a kernel without namespaces.
+/// Fails without root, or if the kernel lacks namespace support.
 pub fn leave(mounts: bool) -> io::Result<()> {
     let flags =
         UnshareFlags::NEWNET | if mounts { UnshareFlags::NEWNS } else { UnshareFlags::empty() };
-    // SAFETY: the table of open files, which alone makes this unsafe, stays shared.
+    // SAFETY: only unsharing the file descriptor table is unsafe, and it stays shared.
     unsafe { unshare_unsafe(flags) }.map_err(Into::into)
 }
 
-/// Makes the one device of the calling thread's network, with an address in a net of 16 bits.
-/// Packets that are sent there are read from what is returned, and those that are written to it
-/// arrive. Reading does not wait.
+/// Creates the TUN device of the calling thread's namespace, with `address` in a /16 network. The
+/// returned non-blocking descriptor reads outgoing packets and injects incoming ones.
 ///
 /// # Errors
-/// No `/dev/net/tun`, or not root.
+/// Fails without root or without `/dev/net/tun`.
 pub fn tun(address: Ipv4Addr) -> io::Result<OwnedFd> {
     let flags = OFlags::RDWR | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let device = rustix::fs::open("/dev/net/tun", flags, Mode::empty())?;
@@ -124,26 +120,26 @@ pub fn tun(address: Ipv4Addr) -> io::Result<OwnedFd> {
     Ok(device)
 }
 
-/// Ends a file system as a power cut does: what is not on the disk yet never gets there, and every
-/// write fails from now on.
+/// Shuts a file system down as a power cut would. Unsynced data is lost, and all further writes
+/// fail.
 ///
 /// # Errors
-/// Not root, or a file system that cannot.
+/// Fails without root, or if the file system does not support shutdown.
 pub fn shut_down(folder: impl AsFd) -> io::Result<()> {
     ask::<SHUT_DOWN, u32>(folder, AT_ONCE)
 }
 
-/// From now on each sync of a file by the calling thread and its children waits until [`go_on`] is
-/// called with its number, which [`next_sync`] reads from what is returned.
+/// Suspends every future fsync of the calling thread and its children until [`resume_sync`] is
+/// called with its ID. [`next_sync`] reads the IDs from the returned descriptor.
 ///
 /// # Errors
-/// Not root, or a kernel without filters of system calls.
+/// Fails without root, or if the kernel lacks seccomp filters.
 pub fn hold_syncs() -> io::Result<OwnedFd> {
     let step = |code: u32, jt, k: u32| sock_filter { code: code as u16, jt, jf: 0, k };
     let is = libc::BPF_JMP | libc::BPF_JEQ | libc::BPF_K;
     let answer = libc::BPF_RET | libc::BPF_K;
     let mut steps = [
-        // The number of the system call comes first.
+        // The system call number is at offset 0.
         step(libc::BPF_LD | libc::BPF_W | libc::BPF_ABS, 0, 0),
         step(is, 2, libc::SYS_fsync as u32),
         step(is, 1, libc::SYS_fdatasync as u32),
@@ -152,19 +148,19 @@ pub fn hold_syncs() -> io::Result<OwnedFd> {
     ];
     let filter = libc::sock_fprog { len: steps.len() as u16, filter: steps.as_mut_ptr() };
     let (set, flags) = (libc::SECCOMP_SET_MODE_FILTER, libc::SECCOMP_FILTER_FLAG_NEW_LISTENER);
-    // SAFETY: the kernel copies the steps, which outlive the call.
+    // SAFETY: the kernel copies the filter program, which outlives the call.
     let made = unsafe { libc::syscall(libc::SYS_seccomp, set, flags, &raw const filter) };
     if made < 0 {
         return Err(io::Error::last_os_error());
     }
-    // SAFETY: the kernel has just made it, for the caller alone.
+    // SAFETY: the kernel has just created this descriptor, and nothing else owns it.
     Ok(unsafe { OwnedFd::from_raw_fd(made as i32) })
 }
 
-/// The number of the next sync that waits.
+/// Returns the ID of the next suspended fsync.
 ///
 /// # Errors
-/// Whoever wanted it is no more.
+/// Fails if the calling process has exited.
 pub fn next_sync(syncs: impl AsFd) -> io::Result<u64> {
     let mut call = Call::default();
     // SAFETY: the kernel writes a `struct seccomp_notif`.
@@ -172,19 +168,19 @@ pub fn next_sync(syncs: impl AsFd) -> io::Result<u64> {
     Ok(call.number)
 }
 
-/// Lets a sync happen.
+/// Lets a suspended fsync proceed.
 ///
 /// # Errors
-/// Whoever wanted it is no more.
+/// Fails if the calling process has exited.
 pub fn go_on(syncs: impl AsFd, number: u64) -> io::Result<()> {
     let flags = libc::SECCOMP_USER_NOTIF_FLAG_CONTINUE as u32;
     ask::<ANSWER_CALL, _>(syncs, Answer { number, value: 0, error: 0, flags })
 }
 
-/// Lets a child be killed when the thread that starts it ends, whatever ends that.
+/// Makes the child receive `SIGKILL` when the thread that spawned it exits, for any reason.
 pub fn end_with_parent(command: &mut Command) {
     let before = || set_parent_process_death_signal(Some(Signal::KILL)).map_err(Into::into);
-    // SAFETY: between fork and exec it makes one system call and allocates nothing.
+    // SAFETY: between fork and exec, the closure makes one system call and does not allocate.
     unsafe { command.pre_exec(before) };
 }
 

@@ -1,14 +1,14 @@
-//! What happens to packets of TCP on their way: a bit turns, or something that they pass has
-//! forgotten their connection. Other packets stay as they are.
+//! TCP-level faults: bit flips that pass the checksum, and a firewall that has lost its connection
+//! table. Other packets pass unchanged.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-/// Flags of a segment, and where they are in its head.
+/// Offset of the flags in the TCP header, and flag values.
 const FLAGS: usize = 13;
 const SYN: u8 = 0x02;
 const RST_ACK: u8 = 0x14;
 
-/// Where the segment of a packet of TCP over IPv4 begins, and the data in it.
+/// Returns the offsets of the TCP header and the payload in an IPv4 packet.
 fn places(packet: &[u8]) -> Option<(usize, usize)> {
     let byte = |at: usize| packet.get(at).copied().map(usize::from);
     let tcp = (byte(0)? & 15) * 4;
@@ -16,9 +16,9 @@ fn places(packet: &[u8]) -> Option<(usize, usize)> {
     (tcp + 20 <= data && data <= packet.len()).then_some((tcp, data))
 }
 
-/// Changes a byte of a segment and mends its checksum, so that it is taken for whole (RFC 1624).
+/// Sets one byte of a segment and updates the checksum incrementally (RFC 1624).
 fn change(packet: &mut [u8], tcp: usize, at: usize, to: u8) {
-    // A byte is the high half of its word or the low one.
+    // A byte is either the high or the low half of its 16-bit word.
     let word = |byte: u8| if (at - tcp).is_multiple_of(2) { [byte, 0] } else { [0, byte] };
     let [before, after] = [packet[at], to].map(|byte| u16::from_be_bytes(word(byte)));
     packet[at] = to;
@@ -30,39 +30,37 @@ fn change(packet: &mut [u8], tcp: usize, at: usize, to: u8) {
     packet[tcp + 16..tcp + 18].copy_from_slice(&(!sum).to_be_bytes());
 }
 
-/// Turns one bit of what a packet carries. Packets that carry nothing stay as they are.
+/// Flips one payload bit. Packets without a payload are left unchanged.
 pub fn corrupt(packet: &mut [u8], drawn: u64) {
     let Some((tcp, data)) = places(packet).filter(|(_, data)| *data < packet.len()) else { return };
     let at = data + (drawn >> 3) as usize % (packet.len() - data);
     change(packet, tcp, at, packet[at] ^ 1 << (drawn % 8));
 }
 
-/// Connections between two ends that were made after others were forgotten.
+/// The connections between two endpoints that were opened after the table was lost.
 #[derive(Debug)]
 struct Known {
-    /// Whether who uses a forgotten one is told.
+    /// Whether packets of unknown connections are answered with a reset.
     told: bool,
-    /// By the port of the end with the lower number, and the other's.
+    /// Port pairs, with the port of the lower-numbered endpoint first.
     ports: BTreeSet<(u16, u16)>,
 }
 
-/// What becomes of a packet.
+/// The firewall's decision on a packet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
-    /// It goes on.
     Passes,
-    /// It is dropped.
     Lost,
-    /// It is the answer to who sent it now, which breaks the connection.
+    /// The packet was rewritten into a reset for its sender.
     Reset,
 }
 
-/// What is remembered of connections, as by a firewall that has started again.
+/// The connection table of a firewall that has restarted.
 #[derive(Debug, Default)]
 pub struct Memory(BTreeMap<(usize, usize), Known>);
 
 impl Memory {
-    /// Forgets all connections that there are between ends.
+    /// Forgets all existing connections between `pairs`.
     pub fn forget(&mut self, pairs: &[(usize, usize)], told: bool) {
         for (from, to) in pairs {
             let known = Known { told, ports: BTreeSet::new() };
@@ -70,12 +68,12 @@ impl Memory {
         }
     }
 
-    /// Who uses a forgotten connection is told from now on.
+    /// From now on, answers packets of forgotten connections with a reset.
     pub fn tell(&mut self) {
         self.0.values_mut().for_each(|known| known.told = true);
     }
 
-    /// Looks at a packet on its way; one of a forgotten connection gets no further.
+    /// Filters a packet. Packets of forgotten connections do not pass.
     pub fn meets(&mut self, (from, to): (usize, usize), packet: &mut [u8]) -> Fate {
         let Some(known) = self.0.get_mut(&(from.min(to), from.max(to))) else {
             return Fate::Passes;
@@ -89,8 +87,9 @@ impl Memory {
             if !known.told {
                 return Fate::Lost;
             }
-            // Addresses, ports and numbers change places, which no checksum minds: so the number is
-            // the one that the sender waits for, without which a reset does not count.
+            // Swapping addresses, ports and sequence numbers leaves the checksums valid. It also
+            // yields the sequence number that the sender expects, without which it would ignore the
+            // reset.
             for (one, other, bytes) in [(12, 16, 4), (tcp, tcp + 2, 2), (tcp + 4, tcp + 8, 4)] {
                 (0..bytes).for_each(|byte| packet.swap(one + byte, other + byte));
             }
@@ -106,7 +105,7 @@ mod tests {
     use super::*;
     use threat::entropy::mix64;
 
-    /// A packet of TCP over IPv4 that carries `data`.
+    /// Builds a TCP/IPv4 packet with the payload `data`.
     fn packet(data: &[u8]) -> Vec<u8> {
         let mut packet = vec![0; 40];
         (packet[0], packet[9], packet[32]) = (0x45, 6, 5 << 4);
@@ -116,7 +115,8 @@ mod tests {
         packet
     }
 
-    /// The sum that a receiver makes of a segment; all ones when it is whole. Addresses are 0 here.
+    /// Computes a receiver's checksum, which is all ones for an intact segment. The addresses are 0
+    /// here.
     fn sum(segment: &[u8]) -> u16 {
         let words = segment
             .chunks(2)
@@ -145,7 +145,7 @@ mod tests {
         }
     }
 
-    /// A packet from one port to another.
+    /// Builds a packet between two ports.
     fn between(ports: [u8; 2], flags: u8) -> Vec<u8> {
         let mut packet = packet(b"data");
         for (at, to) in [(21, ports[0]), (23, ports[1]), (33, flags)] {

@@ -1,4 +1,4 @@
-//! Asks every node how it is, four times a second, and notes what changed.
+//! Polls every node's status four times a second and records the changes.
 
 use super::seen::Shared;
 use crate::experiment::{Moment, kibibytes};
@@ -9,16 +9,14 @@ use cluster::replication::Query;
 use std::sync::Arc;
 use std::time::Duration;
 
-/// Time between two looks at a node.
 const EVERY: Duration = Duration::from_millis(250);
 
-/// How long a node may take to answer.
 const PATIENCE: Duration = Duration::from_millis(1_500);
 
-/// Threats that analysts are told of at most.
+/// Maximum number of findings offered to analysts.
 const KNOWN: u32 = 64;
 
-/// Looks at the node at a place until it is ended.
+/// Polls the node with this plan index until the task is cancelled.
 pub async fn watch(shared: Arc<Shared>, fabric: Arc<Fabric>, place: usize, address: String) {
     let mut looks = 0u32;
     loop {
@@ -33,11 +31,11 @@ pub async fn watch(shared: Arc<Shared>, fabric: Arc<Fabric>, place: usize, addre
             let acts = view.leases.values().filter(|held| held.left_ms > 0).count() as u32;
             let owners = view.workloads.iter().filter_map(|(n, w)| Some((*n, w.owner?)));
             let mut seen = shared.seen();
-            // Who leads is the first to know.
+            // The leader has the most recent view.
             if view.leads {
                 seen.owners = owners.collect();
             }
-            // A node that was ended meanwhile acts for nothing.
+            // A node that was killed in the meantime owns nothing.
             if seen.nodes[place].process.is_some() && seen.nodes[place].acts != acts {
                 if acts > seen.nodes[place].acts {
                     seen.moments.push((Moment::Owner, place));
@@ -76,7 +74,7 @@ fn stands(shared: &Shared, place: usize, status: &NodeStatus) {
     }
 }
 
-/// The most memory that a node's process had, as the kernel counts it.
+/// Updates a node's peak resident memory from `/proc`.
 fn memory(shared: &Shared, place: usize) {
     let Some(process) = shared.seen().nodes[place].process else { return };
     let text = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap_or_default();

@@ -1,5 +1,4 @@
-//! The report of a run as one self-contained HTML page: no request leaves it, nothing is loaded
-//! into it.
+//! Renders a run report as a self-contained HTML page that makes no network requests.
 
 mod picture;
 
@@ -12,7 +11,7 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 const STYLE: &str = include_str!("html/style.css");
 const SCRIPT: &str = include_str!("html/script.js");
 
-/// The page of a run and of what was written of it. The same run gives the same bytes.
+/// Renders the page. The same run always produces the same bytes.
 pub fn page(run: &Run, file: &File) -> String {
     let nonce = format!("{}{:x}", file.trace_hash, file.seed);
     let policy = format!(
@@ -86,7 +85,7 @@ fn head(file: &File) -> Markup {
                 (many(file.plan.regions.len(), "region")) ", "
                 (seconds(file.plan.duration)) " with faults and " (seconds(file.plan.heal))
                 " to heal; " (file.events) " events, "
-                // Real nodes do not do the same twice.
+                // Runs on real processes are not deterministic, so they have no trace hash.
                 @if file.plan.world != World::Processes { "trace " (file.trace_hash) ", " }
                 "version " (file.version)
             }
@@ -199,7 +198,7 @@ fn numbers(file: &File) -> Markup {
     }
 }
 
-/// What came right before the violation.
+/// Renders the events just before the violation.
 fn before(run: &Run, file: &File) -> Markup {
     if run.broken().is_none() {
         return html! {};
@@ -227,7 +226,7 @@ fn log(lines: &[Line]) -> Markup {
     }
 }
 
-/// A number of things, in words.
+/// Formats a count with a pluralized noun.
 fn many(count: usize, of: &str) -> String {
     format!("{count} {of}{}", if count == 1 { "" } else { "s" })
 }

@@ -1,11 +1,11 @@
-//! What a timeline is drawn from.
+//! Extracts the timeline's data series from a journal.
 
 use crate::journal::{Done, Source, What};
 use crate::plan::{Micros, SECOND};
 use crate::run::Run;
 use std::collections::BTreeMap;
 
-/// How a node stood, from a time on.
+/// The lifecycle status of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
     Up,
@@ -13,7 +13,7 @@ pub enum Standing {
     Down,
 }
 
-/// How each node stood: changes by node.
+/// Returns each node's status changes.
 pub fn standings(run: &Run) -> Vec<Vec<(Micros, Standing)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
@@ -28,7 +28,8 @@ pub fn standings(run: &Run) -> Vec<Vec<(Micros, Standing)>> {
     nodes
 }
 
-/// Who led, from when to when: the last one of a higher term, or until it went down.
+/// Returns the leadership periods as `(node, from, to)`. A period ends at the next election or when
+/// the leader goes down.
 pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
     let mut led: Vec<(usize, Micros, Micros)> = Vec::new();
     let mut leader: Option<(usize, Micros)> = None;
@@ -49,7 +50,7 @@ pub fn leaders(run: &Run) -> Vec<(usize, Micros, Micros)> {
     led
 }
 
-/// For how many workloads each node could act: changes by node.
+/// Returns the changes in each node's number of active workloads.
 pub fn owners(run: &Run) -> Vec<Vec<(Micros, u32)>> {
     let mut nodes = vec![Vec::new(); run.plan.nodes.len()];
     for entry in &run.journal.entries {
@@ -63,7 +64,7 @@ pub fn owners(run: &Run) -> Vec<Vec<(Micros, u32)>> {
     nodes
 }
 
-/// For how many workloads there was an owner that acts, of all nodes together: changes.
+/// Returns the changes in the cluster-wide number of workloads with an active owner.
 pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
     let mut acts = vec![0u32; run.plan.nodes.len()];
     let mut changes = Vec::new();
@@ -79,20 +80,20 @@ pub fn acting(run: &Run) -> Vec<(Micros, u32)> {
     changes
 }
 
-/// What happened in each second.
+/// Client and verdict statistics for one second.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Second {
     pub done: u64,
     pub failed: u64,
-    /// Slowest of those that ended.
+    /// Maximum latency of the operations that completed.
     pub slowest: Micros,
     pub by_voters: u64,
     pub by_rules: u64,
-    /// Operations that were under way at its end.
+    /// Number of operations in flight at the end of the second.
     pub open: u64,
 }
 
-/// All seconds of a run.
+/// Returns the statistics for every second of a run.
 pub fn seconds(run: &Run) -> Vec<Second> {
     let count = (run.plan.end() / SECOND + 1) as usize;
     let mut seconds = vec![Second::default(); count];

@@ -1,4 +1,4 @@
-//! Actors of a node's detection fail, hang and are started again, by production's supervision.
+//! Failures, hangs and restarts of detector actors, under the production supervision logic.
 
 use super::detection::{PATHS, Voter, supervision};
 use super::node::Running;
@@ -12,7 +12,7 @@ use threat::EventClass;
 use threat::entropy::mix64;
 
 impl World<'_> {
-    /// Actors of this node that a pattern names fail, or stop answering; how many.
+    /// Kills or hangs this node's actors that match `pattern`. Returns the number affected.
     pub(super) fn hit_actors(
         &mut self,
         run: &mut Running,
@@ -40,7 +40,7 @@ impl World<'_> {
         hit
     }
 
-    /// Hung actors go on.
+    /// Resumes all hung actors.
     pub(super) fn unhang(&mut self, run: &mut Running) {
         run.detection.hang = [false; 3];
         for index in 0..PATHS.len() {
@@ -69,7 +69,7 @@ impl World<'_> {
                     }
                 }
                 Action::Escalate { .. } => {
-                    // Its own supervisor starts the branch anew.
+                    // The parent supervisor restarts the whole branch.
                     self.note(run.me, What::Sometimes("supervisor-escalated"));
                     run.detection.seed = mix64(run.detection.seed);
                     run.detection.supervision = supervision(run.detection.seed);
@@ -84,8 +84,8 @@ impl World<'_> {
                 }
             }
         }
-        // Whoever waits for their answers hears that none comes. What they had said already, and
-        // what a thread that was left behind comes to in the end, may arrive all the same.
+        // Notify the gatherer that these actors will not reply. Replies that they already sent, or
+        // that an abandoned thread produces later, may still arrive.
         for answer in run.detection.answers.iter_mut().filter(|a| ended.contains(&a.voter)) {
             answer.former = true;
         }

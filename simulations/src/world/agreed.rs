@@ -1,11 +1,11 @@
-//! What has been agreed on, for the journal.
+//! Records committed control log changes in the journal.
 
 use super::World;
 use super::node::Running;
 use regions::control_log::{Reply, Request};
 
 impl World<'_> {
-    /// A request was applied first, by a node.
+    /// Records a request that is applied for the first time.
     pub(super) fn tell_agreed(
         &mut self,
         run: &Running,

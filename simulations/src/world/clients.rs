@@ -1,6 +1,5 @@
-//! Clients: each does one operation after the other at nodes of its choice, and tries again while
-//! it makes sense. What it does and when follows from the seed, its place and the operation's
-//! number.
+//! Simulated clients. Each performs one operation at a time and retries while that is safe. Its
+//! operations and their timing derive from the seed, the client index and the operation number.
 
 use super::data::Batch;
 use super::{Event, NodeRequest, NodeResponse, World};
@@ -12,17 +11,16 @@ use regions::threats::Status;
 use std::rc::Rc;
 use threat::entropy::mix64;
 
-/// How long a client waits for one answer, and how long for an operation in all.
+/// Timeouts for one attempt and for a whole operation.
 const PATIENCE: Micros = 5 * SECOND;
 const GIVES_UP: Micros = 15 * SECOND;
-/// Pause before it asks again.
 const PAUSE: Micros = 200 * MILLI;
-/// Before the end no operation begins, so that what is under way arrives.
+/// No operation starts this close to the end of the run, so that those in flight can complete.
 const QUIET: Micros = 3 * SECOND;
-/// The way to a node in its region.
+/// One-way latency between a client and a node.
 const WAY: Micros = 120;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const START: u64 = 50;
 const WHAT: u64 = 51;
 const EVENTS: u64 = 52;
@@ -30,7 +28,7 @@ const WHERE: u64 = 53;
 const HOSTS: u64 = 54;
 const LOST: u64 = 55;
 
-/// What it is doing.
+/// A client's operation in progress.
 struct Doing {
     op: u64,
     ask: NodeRequest,
@@ -38,21 +36,21 @@ struct Doing {
     since: Micros,
     attempt: u64,
     ticket: u64,
-    /// An attempt was not answered: it may have been done.
+    /// Whether an attempt timed out, so that the operation may have taken effect.
     unknown: bool,
 }
 
-/// One client.
+/// A simulated client.
 pub struct Client {
     workload: usize,
-    /// Its number in the workload.
+    /// Index within the workload.
     number: u32,
     doing: Option<Doing>,
-    /// The offset after the last event that was judged or shed.
+    /// The offset after the last event that was scored or shed.
     offset: u64,
 }
 
-/// All clients of a plan.
+/// Creates all clients of a plan.
 pub fn all(plan: &Plan) -> Vec<Client> {
     let of = |(workload, planned): (usize, &PlannedWorkload)| {
         (0..planned.clients).map(move |number| Client { workload, number, doing: None, offset: 0 })
@@ -64,13 +62,13 @@ impl World<'_> {
     pub(super) fn start_clients(&mut self) {
         for client in 0..self.clients.len() {
             let every = self.plan.workloads[self.clients[client].workload].every;
-            // Leases come first.
+            // Give the nodes a second to acquire leases.
             let at = SECOND + self.plan.draw(START, client as u64, 0) % every;
             self.push(at, Event::Client { client, number: 0 });
         }
     }
 
-    /// The next operation is due.
+    /// Starts a client's next operation.
     pub(super) fn client_begins(&mut self, client: usize, number: u32) {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let every = (planned.every as f64 / self.faults.burst) as Micros;
@@ -79,7 +77,7 @@ impl World<'_> {
         }
         let Client { number: of, doing, .. } = &self.clients[client];
         let of = *of;
-        // One after the other: what is due before is left out.
+        // Operations are sequential, so this slot is skipped while one is in progress.
         if doing.is_some()
             || planned.only.as_ref().is_some_and(|only| !only.contains(&(of, number)))
         {
@@ -139,7 +137,8 @@ impl World<'_> {
         }
     }
 
-    /// The next events of a client's source: each follows from its offset, however often sent.
+    /// Generates the next batch of a client's source. Each event depends only on its offset, so
+    /// resent events are identical.
     fn batch(&self, client: usize) -> Batch {
         let planned = &self.plan.workloads[self.clients[client].workload];
         let mix = planned.mix;
@@ -152,7 +151,7 @@ impl World<'_> {
                 part if part < mix.benign + mix.known_bad => Truth::KnownBad,
                 _ => Truth::Unusual,
             };
-            // Events that follow one another are of few hosts.
+            // The events of one batch concern only a few hosts.
             let few = self.plan.draw(HOSTS, client as u64, offset / u64::from(planned.batch));
             (skewed(unit(few), planned) & !1 | (drawn >> 20) as u32 & 1, truth)
         };
@@ -160,14 +159,14 @@ impl World<'_> {
         Batch { source: client as u32, start, events, hasty: client % 4 == 3 }
     }
 
-    /// A node for an attempt: one near it first, then others.
+    /// Picks the node for an attempt: the client's home node first, then the others.
     fn choose(&self, client: usize, attempt: u64) -> usize {
         let nodes = self.nodes.len() as u64;
         let home = self.plan.draw(WHERE, client as u64, 0);
         ((home + attempt * (1 + home / nodes % 3)) % nodes) as usize
     }
 
-    /// Asks a node, after a pause.
+    /// Sends the current operation to a node after `delay`.
     fn attempt(&mut self, client: usize, pause: Micros) {
         let Some(doing) = &self.clients[client].doing else { return };
         let (attempt, ticket, ask) = (doing.attempt, doing.ticket, doing.ask.clone());
@@ -196,7 +195,8 @@ impl World<'_> {
         self.push(self.now + WAY, Event::ToClient { client, ticket, told });
     }
 
-    /// Tells it once something is durable, if the node lives then.
+    /// Sends a response at `at`, when the write is durable, provided that the node is still alive
+    /// then.
     pub(super) fn tell_client_at(
         &mut self,
         node: usize,
@@ -221,7 +221,8 @@ impl World<'_> {
         let ticket = self.ticket();
         let now = self.now;
         let Some(doing) = &mut self.clients[client].doing else { return };
-        // An analyst looks at what was written before writing again.
+        // An analyst would check the current state before writing again, so triage is not retried
+        // blindly.
         let once = matches!(doing.said, journal::Operation::Handle { .. });
         if now > doing.since + GIVES_UP || (once && doing.unknown) || now + SECOND > self.plan.end()
         {
@@ -257,7 +258,7 @@ impl World<'_> {
         self.done(client, done);
     }
 
-    /// Whether what is told was promised by a node that ended before it could be.
+    /// Returns whether the node terminated before this deferred response was due to be sent.
     fn broke_promise(&mut self, client: usize, ticket: u64) -> bool {
         let promises = &mut self.faults.promises;
         let found = promises.iter().position(|p| (p.3, p.4) == (client, ticket));
@@ -271,7 +272,7 @@ impl World<'_> {
         if let (journal::Operation::Judge { end, .. }, Done::Judged | Done::Refused) =
             (&doing.said, &done)
         {
-            // What was shed is not sent again.
+            // Shed events are not resent.
             self.clients[client].offset = *end;
         }
         let who = self.nodes.len() + client;

@@ -1,6 +1,7 @@
-//! Writes threats to a node's disk, and looks on while they are removed for good: nobody may remove
-//! what others who count lack, and nothing that was removed may come back open as it was. At the
-//! end of a run both would be hidden by whatever was said of the threat later.
+//! Persists findings to a node's disk and checks garbage collection as it happens (C6).
+//!
+//! No node may collect a finding that a relevant peer lacks, and no collected finding may come back
+//! open. Both must be checked inline, because later updates would hide them by the end of the run.
 
 use super::World;
 use super::node::Running;
@@ -12,27 +13,27 @@ use regions::threats::{Handling, Record, Status};
 use std::collections::{BTreeMap, BTreeSet};
 use threat::ThreatId;
 
-/// Threats that were closed and removed, as they were: one may be removed more than once, as others
-/// each time.
+/// The collected findings as they were at collection. A finding can be collected several times, in
+/// different versions.
 pub type Gone = BTreeMap<ThreatId, Vec<Record>>;
 
-/// Whether joining the second with the first adds nothing to it.
+/// Returns whether merging `second` into `first` would change nothing.
 fn has_all(first: &Record, second: &Record) -> bool {
     matches!(first.clone().join(second), Ok(false))
 }
 
-/// Whether a record is open though it was closed, and nobody has opened it since.
+/// Returns whether a record is open although it was closed at `closed` and not reopened since.
 fn is_back(record: &Record, closed: Stamp) -> bool {
     let said = record.handling().and_then(|handling| handling.status.stamp());
     record.status() != Status::Closed && said <= Some(closed)
 }
 
 impl World<'_> {
-    /// Writes what changed to the disk; when it is durable.
+    /// Writes the changed findings to disk. Returns the time at which they are durable.
     pub(super) fn commit(&mut self, run: &mut Running) -> Micros {
         let disk = &mut self.nodes[run.me].disk;
         let (mut removed, mut came) = (Vec::new(), Vec::new());
-        // What was removed before, as the disk knows, whatever the node remembers of it.
+        // Take earlier tombstones from the disk, independently of the node's in-memory state.
         let mut unearthed = BTreeMap::new();
         for (id, closed) in run.threats.take_buried() {
             let known = disk.threats.remove(&id).map(|(record, _)| record);
@@ -61,7 +62,7 @@ impl World<'_> {
         self.nodes[run.me].disk.time(self.now)
     }
 
-    /// Moves to the floor that is agreed on.
+    /// Advances the node to the committed GC floor.
     pub(super) fn settle(&mut self, run: &mut Running) {
         let Some(floor) = Floor::of(run.log.settings()) else { return };
         if run.threats.floor() >= Some(floor.at) {
@@ -79,10 +80,10 @@ impl World<'_> {
         }
     }
 
-    /// A node removed records from its disk, moving to the floor that is agreed on.
+    /// Checks the records that a node collected while advancing to the committed floor.
     fn removed(&mut self, run: &Running, records: Vec<Record>) {
         let Some(floor) = Floor::of(run.log.settings()) else { return };
-        // Who was away closes what others have open still.
+        // A node that was away may collect findings that others still have open.
         let away = floor.away.contains(&run.id);
         let others = run.log.nodes().present().keys().filter(|id| **id != run.id && !away);
         let count = others.filter(|id| !floor.away.contains(id));
@@ -107,7 +108,7 @@ impl World<'_> {
         }
     }
 
-    /// A node has a record again that it had removed.
+    /// Checks a record that has reappeared on a node that had collected it.
     fn came(&mut self, run: &Running, id: ThreatId, is_back: bool) {
         if is_back {
             let what = format!("threat {id} came back, which was removed for good");

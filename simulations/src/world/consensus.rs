@@ -1,5 +1,5 @@
-//! What a node does with consensus: commands and reads go to the leader, what is agreed on is
-//! applied, and whoever asked is told.
+//! A node's use of Raft: forwards commands and reads to the leader, applies committed entries and
+//! responds to requesters.
 
 mod duties;
 
@@ -16,18 +16,18 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use threat::entropy::mix64;
 
-/// Who waits for an answer.
+/// The origin of a request.
 #[derive(Clone, Copy, Debug)]
 pub enum Asker {
-    /// A node that asks for one of its clients, with its ticket.
+    /// A node that forwarded a client's request, with its ticket.
     Node(usize, u64),
-    /// A client of this node.
+    /// A client of this node, with its ticket.
     Client(usize, u64),
     /// This node itself.
     Own,
 }
 
-/// What is looked at once it is sure that this node leads.
+/// Work that waits until a quorum has confirmed this node's leadership.
 #[derive(Debug)]
 enum Look {
     Read(Asker, u32),
@@ -35,7 +35,7 @@ enum Look {
     Duties,
 }
 
-/// What a node has asked and was asked.
+/// A node's outstanding requests, both sent and received.
 #[derive(Debug)]
 pub struct Asking {
     pub client: Client,
@@ -43,18 +43,18 @@ pub struct Asking {
     waiting: BTreeMap<(Client, u64), Vec<Asker>>,
     looks: Vec<(u64, Look)>,
     forwarded: BTreeMap<u64, Asker>,
-    /// Own commands of duties that were not answered yet, and since when.
+    /// The number of unanswered leader duty commands, and the time at which they were proposed.
     duties: Option<(usize, Micros)>,
-    /// When duties were looked at last.
+    /// Time of the last check for leader duties.
     looked: Micros,
     pub urgent: bool,
-    /// When it asked to be a member last.
+    /// Time of the last join request.
     joining: Option<Micros>,
-    /// The raft timer that counts.
+    /// Generation of the current Raft timer. Older timers are ignored.
     pub rings: u64,
 }
 
-/// Requests of others that one node remembers; more are clients that gave up.
+/// Maximum number of forwarded requests tracked per node. The clients of older ones have given up.
 const FORWARDED: usize = 1_024;
 
 impl Asking {
@@ -99,7 +99,7 @@ impl World<'_> {
         }
     }
 
-    /// Nothing yet.
+    /// Returns an empty output that reuses the send buffer.
     fn raft_out(&mut self) -> raft::Out {
         raft::Out { sends: std::mem::take(&mut self.sends), ..raft::Out::default() }
     }
@@ -125,7 +125,7 @@ impl World<'_> {
     fn after_raft(&mut self, run: &mut Running, out: raft::Out) {
         let me = run.me;
         if self.nodes[me].disk.fails {
-            // A failed sync ends the node: whether the data is there nobody can know.
+            // A failed fsync terminates the node, because the state of the data is unknown.
             self.note(me, What::Sometimes("disk-error-ended-node"));
             let restart = self.faults.disk_restart.remove(&me).flatten();
             return self.end(me, true, restart);
@@ -166,7 +166,7 @@ impl World<'_> {
         self.look_at_reads(run);
     }
 
-    /// Applies what is committed, and tells who waits for it.
+    /// Applies committed entries and responds to the requesters that wait for them.
     fn apply(&mut self, run: &mut Running) {
         let mut followed = false;
         while run.applied < run.raft.commit {
@@ -197,7 +197,7 @@ impl World<'_> {
         if run.raft.wants_snapshot(run.applied, &self.shape) {
             match run.log.encode() {
                 Ok(state) => {
-                    // Nodes make the same one, each when it is there: it is read back once.
+                    // All nodes produce the same snapshot, so verify it only once.
                     let known = self.snapshot.as_ref();
                     let known = known.filter(|(log, known)| **known == state && *log == run.log);
                     let known = known.map(|(_, known)| Rc::clone(known));
@@ -209,7 +209,7 @@ impl World<'_> {
         }
     }
 
-    /// Whether a snapshot gives what it was made of.
+    /// Checks that a snapshot decodes to the state that it was made from.
     fn read_back(&mut self, run: &Running, state: Vec<u8>) -> Rc<Vec<u8>> {
         let state = Rc::new(state);
         match ControlLog::decode(&state) {
@@ -219,12 +219,12 @@ impl World<'_> {
         state
     }
 
-    /// The place of the node that has this id now.
+    /// Returns the plan index of the node that currently has this ID.
     pub(super) fn place_of(&self, id: u64) -> Option<usize> {
         self.nodes.iter().position(|node| node.id == id)
     }
 
-    /// Answers what waited for this node to be sure that it leads.
+    /// Completes the work that was waiting for a leadership confirmation.
     fn look_at_reads(&mut self, run: &mut Running) {
         if run.asking.looks.is_empty() {
             return;
@@ -239,7 +239,7 @@ impl World<'_> {
             return;
         }
         let Some(round) = run.raft.confirmed(&self.shape) else { return };
-        // Rounds grow.
+        // Rounds are in ascending order.
         let due = run.asking.looks.partition_point(|(r, _)| *r <= round);
         let due: Vec<_> = run.asking.looks.drain(..due).collect();
         for (_, look) in due {
@@ -264,7 +264,7 @@ impl World<'_> {
         true
     }
 
-    /// A node asks for renewals, or this one does.
+    /// Grants lease renewals once leadership is confirmed. `from` may be this node.
     pub(super) fn confirm_grant(
         &mut self,
         run: &mut Running,
@@ -274,7 +274,7 @@ impl World<'_> {
         self.confirm(run, Look::Grant(from, renewals));
     }
 
-    /// Somebody asks for what the leader alone can answer, or what this node can.
+    /// Handles a request, or forwards it if only the leader can.
     pub(super) fn asked(&mut self, run: &mut Running, asker: Asker, ask: NodeRequest) {
         match ask {
             NodeRequest::Propose(request) => {
@@ -308,7 +308,8 @@ impl World<'_> {
         self.after_raft(run, out);
     }
 
-    /// Hands on to the leader. Only who was asked by a client does: nothing goes round in circles.
+    /// Forwards a request to the leader. Already forwarded requests are not forwarded again, which
+    /// prevents loops.
     fn forward(&mut self, run: &mut Running, asker: Asker, ask: NodeRequest) {
         let leader = run.raft.leader.filter(|l| *l != run.me);
         let (Some(leader), Asker::Client(..) | Asker::Own) = (leader, asker) else {

@@ -1,5 +1,5 @@
-//! What a node does about the others: says that it is there, listens for silence, renews leases,
-//! grants them while it leads, and sees to what it owns.
+//! Node coordination: heartbeats, failure detection, lease renewal and granting, and workload
+//! ownership.
 
 use super::node::Running;
 use super::{Body, Lane, Timer, World};
@@ -17,7 +17,7 @@ impl World<'_> {
         Duration::from_micros(self.nodes[run.me].local(self.now))
     }
 
-    /// Ten times a second.
+    /// Runs the node's periodic work, ten times a second.
     pub(super) fn look(&mut self, run: &mut Running) {
         let now = self.clock(run);
         if run.coordinator.tick(now) {
@@ -25,7 +25,7 @@ impl World<'_> {
             self.tell_all(run);
         }
         if run.learned != run.log.applied() {
-            // What is followed was learnt when it was applied.
+            // Entries that affect ownership were already processed when they were applied.
             run.ownership.caught_up(run.log.applied());
             run.learned = run.log.applied();
             self.members(run);
@@ -37,7 +37,7 @@ impl World<'_> {
         self.timer(run, 100 * MILLI, Timer::Look);
     }
 
-    /// Takes note of what is applied.
+    /// Updates the coordinator, ownership and membership from the applied log.
     pub(super) fn learn(&mut self, run: &mut Running) {
         let now = self.clock(run);
         run.coordinator.learn(now, &run.log, &self.shape.ids);
@@ -84,12 +84,12 @@ impl World<'_> {
             all.push((workload, epoch));
         });
         let acting = all.len() as u32;
-        // Mostly it acts for what it did, and nobody else did since.
+        // Fast path: neither this node's workloads nor any other node's have changed.
         if run.acted == (print, self.acts) {
             all.clear();
         }
         for (workload, epoch) in all.drain(..) {
-            // Whoever may act does, at once: told when it is another one than before.
+            // A lease holder acts immediately. Record an effect whenever the acting owner changes.
             if self.agreed.acted.get(&workload) != Some(&(epoch, run.me)) {
                 self.agreed.acted.insert(workload, (epoch, run.me));
                 self.acts += 1;
@@ -116,7 +116,7 @@ impl World<'_> {
         }
     }
 
-    /// This node is sure to lead: it answers renewals.
+    /// Answers lease renewals, after leadership has been confirmed.
     pub(super) fn grant(&mut self, run: &mut Running, from: usize, renewals: &[Renewal]) {
         let (now, Some(term)) = (self.clock(run), run.raft.leads()) else { return };
         let id = self.nodes[from].id;
@@ -145,7 +145,7 @@ impl World<'_> {
         }
     }
 
-    /// One that the log does not have is not listened to.
+    /// Handles a heartbeat. Nodes that are not in the log are ignored.
     pub(super) fn heard(
         &mut self,
         run: &mut Running,

@@ -13,23 +13,24 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use threat::entropy::mix64;
 
-/// How long an append is worked on before its sender hears that it waits.
+/// Time after which an append is abandoned and the client is asked to retry.
 const APPEND_TIME: Micros = 3 * SECOND;
-/// Pause before events are offered again whose owner did not take them.
+/// Delay before events that their owner did not accept are dispatched again.
 const AGAIN: Micros = 100 * MILLI;
-/// Appends that a node works on at a time.
+/// Maximum concurrent appends per node.
 const APPENDS: usize = 32;
-/// Parts that wait for copies to be placed; older ones are forgotten, and asked for again.
+/// Maximum number of parts waiting for replication. Older ones are dropped and later retried by
+/// their sender.
 const PLACING: usize = 256;
 
-/// Events of one source, after one another.
+/// Consecutive events of one source.
 #[derive(Debug)]
 pub struct Batch {
     pub source: u32,
     pub start: u64,
-    /// Hosts, and what each event is.
+    /// The host and ground truth of each event.
     pub events: Vec<(u32, Truth)>,
-    /// Whether the source cannot wait.
+    /// Whether the source cannot tolerate backpressure.
     pub hasty: bool,
 }
 
@@ -39,17 +40,17 @@ impl Batch {
     }
 }
 
-/// Some events of a batch, for one owner.
+/// The subset of a batch that goes to one owner.
 #[derive(Debug)]
 pub struct Part {
     pub ticket: u64,
     pub batch: Rc<Batch>,
-    /// Places of the events in the batch.
+    /// Indices of the events in the batch.
     pub rows: Vec<u32>,
     pub taken: Micros,
 }
 
-/// What an owner says of a part.
+/// An owner's response to a part.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Parted {
     Judged,
@@ -58,7 +59,7 @@ pub enum Parted {
     Shed,
 }
 
-/// Copies of verdicts for another node.
+/// Verdict state replicated to another node.
 #[derive(Debug)]
 pub struct Copies {
     pub ledger: Vec<((u32, u32), u64)>,
@@ -72,21 +73,21 @@ struct Append {
     taken: Micros,
     began: Micros,
     pending: Vec<bool>,
-    /// Parts on their way: ticket and rows.
+    /// The rows of each part in flight, by ticket.
     asked: BTreeMap<u64, Vec<u32>>,
     shed: bool,
-    /// It will be offered again.
+    /// Whether a retry is scheduled.
     retries: bool,
 }
 
-/// A part whose verdicts are on this disk and whose copies are placed.
+/// A part whose verdicts are durable locally and are being replicated.
 #[derive(Debug)]
 struct Placing {
     from: (usize, u64),
     need: usize,
 }
 
-/// A part that was judged and is being written.
+/// A scored part that is being written to disk.
 #[derive(Debug)]
 pub struct Recorded {
     pub part: Rc<Part>,
@@ -96,23 +97,23 @@ pub struct Recorded {
     pub ends: Vec<((u32, u32), u64)>,
 }
 
-/// What a node has of events.
+/// A node's in-flight data path state.
 #[derive(Debug, Default)]
 pub struct Data {
     appends: BTreeMap<u64, Append>,
-    /// Whose part a ticket is.
+    /// The append ticket of each part ticket.
     parts: BTreeMap<u64, u64>,
     placing: BTreeMap<u64, Placing>,
     pub recording: BTreeMap<u64, Recorded>,
 }
 
-/// The shard of a host.
+/// Returns the shard of a host.
 pub fn shard(host: u32) -> u32 {
     (mix64(u64::from(host)) % u64::from(regions::spread::SHARDS)) as u32
 }
 
 impl World<'_> {
-    /// A client's batch.
+    /// Accepts a client's batch.
     pub(super) fn append(&mut self, run: &mut Running, asker: Asker, batch: Rc<Batch>) {
         let Asker::Client(client, ticket) = asker else { return };
         if run.data.appends.len() >= APPENDS {
@@ -135,7 +136,7 @@ impl World<'_> {
         self.offer(run, own);
     }
 
-    /// Hands what is pending to the owners.
+    /// Dispatches the pending events to their owners.
     fn offer(&mut self, run: &mut Running, ticket: u64) {
         let Some(append) = run.data.appends.get(&ticket) else { return };
         let (batch, taken) = (Rc::clone(&append.batch), append.taken);
@@ -161,7 +162,7 @@ impl World<'_> {
         self.offer_again(run, ticket);
     }
 
-    /// Once nobody is asked any more, what is pending is offered again after a pause.
+    /// Schedules a retry of the pending events once no part is in flight.
     fn offer_again(&mut self, run: &mut Running, ticket: u64) {
         let Some(append) = run.data.appends.get_mut(&ticket) else { return };
         if append.asked.is_empty() && !append.retries {
@@ -170,7 +171,7 @@ impl World<'_> {
         }
     }
 
-    /// Tries again what is pending, or gives up.
+    /// Retries the pending events, or gives up after the timeout.
     pub(super) fn append_again(&mut self, run: &mut Running, ticket: u64) {
         let local = self.nodes[run.me].local(self.now);
         let Some(append) = run.data.appends.get_mut(&ticket) else { return };
@@ -192,7 +193,7 @@ impl World<'_> {
         }
     }
 
-    /// An owner has answered for a part.
+    /// Handles an owner's response to a part.
     pub(super) fn parted(&mut self, run: &mut Running, _from: usize, part: u64, told: Parted) {
         let Some(ticket) = run.data.parts.remove(&part) else { return };
         let Some(append) = run.data.appends.get_mut(&ticket) else { return };
@@ -224,7 +225,7 @@ impl World<'_> {
         }
     }
 
-    /// Events for this node as their owner.
+    /// Handles a part as the owner of its events.
     pub(super) fn part(&mut self, run: &mut Running, from: usize, part: &Rc<Part>) {
         let back = (from, part.ticket);
         let mut epochs = BTreeMap::new();
@@ -253,7 +254,7 @@ impl World<'_> {
         }
     }
 
-    /// Verdicts of a part are on this disk: effects begin, copies go to others of the region.
+    /// Starts effects and replicates to the region, once a part's verdicts are durable locally.
     pub(super) fn recorded(&mut self, run: &mut Running, ticket: u64) {
         let Some(done) = run.data.recording.remove(&ticket) else { return };
         let workloads: BTreeSet<u32> = done.verdicts.iter().map(|v| v.workload).collect();
@@ -285,17 +286,17 @@ impl World<'_> {
         }
     }
 
-    /// An effect in the world, right after it was seen that it may be.
+    /// Starts an external effect, immediately after a lease check.
     pub(super) fn effect(&mut self, run: &Running, workload: u32, epoch: u64) {
         self.note(run.me, What::Effect { workload, epoch });
         let drawn = self.plan.draw(40, (run.me as u64) << 32 | u64::from(workload), epoch);
-        // Most are quick; some wait somewhere on the way, longer than any lease.
+        // Most effects arrive quickly, but some are delayed for longer than any lease.
         let takes =
             if drawn.is_multiple_of(10) { drawn % (5 * SECOND) } else { drawn % (20 * MILLI) };
         self.push(self.now + takes, Event::Effect { node: run.me, workload, epoch });
     }
 
-    /// The receiver hears of an effect.
+    /// Delivers an effect to the fencing receiver.
     pub(super) fn received(&mut self, node: usize, workload: u32, epoch: u64) {
         let accepted = self.sink.admit(workload, epoch).is_ok();
         if !accepted {
@@ -304,7 +305,7 @@ impl World<'_> {
         self.note(node, What::Received { workload, epoch, accepted });
     }
 
-    /// Copies of another node's verdicts.
+    /// Stores a replica of another node's verdicts.
     pub(super) fn keep(&mut self, run: &mut Running, from: usize, ticket: u64, copies: &Copies) {
         for record in &copies.threats {
             if let Err(error) = run.threats.take(record.clone()) {
@@ -316,7 +317,7 @@ impl World<'_> {
         self.send((run.me, from), Lane::Data, at, Body::Kept(ticket));
     }
 
-    /// Writes a ledger's entries, durable at a time.
+    /// Writes ledger entries that become durable at `at`.
     pub(super) fn enter(&mut self, node: usize, ends: &[((u32, u32), u64)], at: Micros) {
         for (key, end) in ends {
             let known = self.nodes[node].disk.ledger.entry(*key).or_default();

@@ -1,6 +1,5 @@
-//! A node's detection: admission, voters that answer or not, supervision that mends them, and the
-//! vote. Voters score by what the harness knows of an event; all that decides around them is
-//! production's.
+//! A node's detection pipeline: admission, ensemble voters, their supervision and the vote. Voters
+//! score from an event's ground truth, while all surrounding logic is production code.
 
 use super::data::{Part, Recorded, shard};
 use super::node::Running;
@@ -20,10 +19,10 @@ use threat::entropy::mix64;
 use threat::verdict::Absence;
 use threat::{DetectorKind, EventClass, VerdictSource};
 
-/// The voters' places in the tree, in the order of [`voters`].
+/// The voters' supervision tree paths, in the order of [`voters`].
 pub const PATHS: [&str; 3] = ["detection/0/forest", "detection/0/sequence", "detection/0/bayes"];
 
-/// How long a voter that makes no progress is waited for, as in production.
+/// Timeout for a voter that makes no progress, as in production.
 const PATIENCE: Duration = Duration::from_millis(80);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +32,7 @@ pub enum Voter {
     Down,
 }
 
-/// A part that is being judged.
+/// A part that is being scored.
 #[derive(Debug)]
 struct Judging {
     part: Rc<Part>,
@@ -43,17 +42,17 @@ struct Judging {
     dealt: Micros,
 }
 
-/// An answer on its way.
+/// A voter's reply in flight.
 #[derive(Clone, Copy, Debug)]
 pub struct Answer {
     at: Micros,
     ticket: u64,
     pub voter: usize,
-    /// Whoever gave it has ended since.
+    /// Whether the actor that sent the reply has since exited.
     pub former: bool,
 }
 
-/// What the harness counts of admission beside the product.
+/// The harness's own admission counts, kept for comparison with the product's.
 #[derive(Clone, Copy, Debug, Default)]
 pub struct Tally {
     pub offered: u64,
@@ -61,24 +60,24 @@ pub struct Tally {
     pub shed: u64,
 }
 
-/// A node's detection.
+/// The state of a node's detection pipeline.
 pub struct Detection {
     admission: Admission,
     room: usize,
     pub tally: Tally,
-    /// The most parts that were in it at once.
+    /// Peak number of parts in the pipeline.
     pub most: usize,
     gather: Gather<DetectorKind, ()>,
     pub supervision: Supervision,
     pub voters: [Voter; 3],
-    /// Those that hang whenever they are started, for as long as a fault lasts.
+    /// Voters that hang again after each restart, for as long as a fault lasts.
     pub hang: [bool; 3],
-    /// Voters that are to be started again, and when.
+    /// Pending voter restarts and their times.
     pub restarts: Vec<(Micros, usize)>,
     judging: BTreeMap<u64, Judging>,
-    /// Answers that are due.
+    /// Replies in flight.
     pub answers: Vec<Answer>,
-    /// Answers that came from actors that had ended: ticket and voter.
+    /// The ticket and voter of each reply that came from an exited actor.
     former: BTreeSet<(u64, DetectorKind)>,
     tickets: u64,
     pub seed: u64,
@@ -121,7 +120,7 @@ impl Detection {
         self.room
     }
 
-    /// What the product counted of admission.
+    /// Returns the product's offered, accepted and shed counts.
     pub fn counted(&self) -> (u64, u64, u64) {
         let mut sum = (0, 0, 0);
         for priority in Priority::ALL {
@@ -133,7 +132,7 @@ impl Detection {
         sum
     }
 
-    /// Batches that admission holds room for, and those that are in hand.
+    /// Returns the number of batches with reserved capacity, and the number actually in flight.
     pub fn rooms(&self) -> (u64, u64) {
         (self.admission.used() as u64, self.judging.len() as u64)
     }
@@ -164,7 +163,7 @@ impl World<'_> {
         Duration::from_micros(self.nodes[run.me].local(self.now))
     }
 
-    /// Asks the voters about a part that was let in.
+    /// Sends an admitted part to the voters.
     pub(super) fn judge(
         &mut self,
         run: &mut Running,
@@ -184,7 +183,7 @@ impl World<'_> {
         self.gather(run, Input::Ask { ticket, voters: all });
     }
 
-    /// Moves the gathering of answers, and does what it says.
+    /// Steps the scatter-gather state machine and performs its effects.
     pub(super) fn gather(&mut self, run: &mut Running, input: Input<DetectorKind, ()>) {
         let now = self.monotonic(run);
         let mut effects = Vec::new();
@@ -236,7 +235,7 @@ impl World<'_> {
         }
     }
 
-    /// Answers that are due, voters that are late, actors that start again.
+    /// Delivers due replies, restarts actors and checks for timeouts.
     pub(super) fn detection_due(&mut self, run: &mut Running) {
         let (now, all) = (self.now, voters(EventClass::Flow));
         let due: Vec<_> = run.detection.answers.extract_if(.., |a| a.at <= now).collect();
@@ -268,7 +267,7 @@ impl World<'_> {
         self.gather(run, Input::Tick);
     }
 
-    /// All answers of a part are in: verdicts, threats, and what is written of both.
+    /// Produces and stores a part's verdicts and findings, once all voters have replied or failed.
     fn decide(
         &mut self,
         run: &mut Running,
@@ -332,7 +331,7 @@ impl World<'_> {
         self.timer_at(run, at, Timer::Recorded(own));
     }
 
-    /// Folds a threatening event into its threat.
+    /// Folds a flagged event into its finding.
     fn threat(
         &mut self,
         run: &mut Running,
@@ -344,11 +343,11 @@ impl World<'_> {
         let id = record.id;
         let known = run.threats.get(id).map(|known| known.counts());
         if let Some(before) = known.and_then(|c| c.iter().find(|c| c.source == count.source)) {
-            // What is counted up to here was judged before a crash.
+            // Events up to the recorded offset were already counted before a crash.
             count.verdicts = before.verdicts + u64::from(before.offset < offset);
             record.count(count);
         }
-        // Others are sent what was made here, not what people said of it.
+        // Replicate only the detection result, without triage state.
         let made = record.clone();
         if let Err(error) = run.threats.take(record) {
             self.broken("X1", Some(run.me), format!("an own record is refused: {error}"));

@@ -1,4 +1,4 @@
-//! A disk of the virtual world: what was written, and how much of it is durable.
+//! A virtual disk that tracks which writes are durable.
 
 use super::raft::{Entry, Snapshot};
 use crate::plan::Micros;
@@ -9,16 +9,15 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 use threat::ThreatId;
 
-/// What consensus has to remember beside its log.
+/// Raft's persistent state other than the log.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Hard {
-    /// The term.
     pub term: u64,
-    /// Who got the vote in it.
+    /// The candidate voted for in this term.
     pub voted: Option<usize>,
 }
 
-/// A sync that is under way: durable at `at`.
+/// An fsync that completes at `at`.
 #[derive(Clone, Copy, Debug)]
 struct Sync {
     at: Micros,
@@ -26,19 +25,19 @@ struct Sync {
     last: u64,
 }
 
-/// What a source's events of one workload have verdicts up to.
+/// The offset up to which one source's events in one workload have verdicts.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Judged {
     /// Offset after the last event.
     pub end: u64,
-    /// When the entry is durable.
+    /// Time at which the entry becomes durable.
     pub at: Micros,
-    /// What is durable until then.
+    /// The durable offset until then.
     pub before: u64,
 }
 
 impl Judged {
-    /// Up to where it is durable.
+    /// Returns the offset that is durable at `now`.
     pub const fn durable(&self, now: Micros) -> u64 {
         if self.at <= now { self.end } else { self.before }
     }
@@ -47,42 +46,41 @@ impl Judged {
 /// One node's disk.
 #[derive(Debug, Default)]
 pub struct Disk {
-    /// Of consensus, durable or not: what a process that ends leaves behind.
+    /// The Raft state that the last process left behind.
     pub hard: Hard,
     pub log: VecDeque<Rc<Entry>>,
     pub snapshot: Option<Snapshot>,
     syncs: VecDeque<Sync>,
     done: Option<Sync>,
-    /// When the sync that is under way ends, and the one after it, if there is to be one.
+    /// Completion times of the fsync in progress and of the next one, if any.
     busy: (Micros, Micros),
-    /// Threats, as committed, with the number of their last change.
+    /// Stored findings, with the sequence number of their last change.
     pub threats: BTreeMap<ThreatId, (Record, u64)>,
-    /// When threats were closed that are removed.
+    /// The close stamps of collected findings.
     pub tombstones: BTreeMap<ThreatId, Stamp>,
     pub marks: Marks,
     /// By workload and source.
     pub ledger: BTreeMap<(u32, u32), Judged>,
-    /// How often it was opened.
+    /// Number of times that the disk was opened.
     pub opened: u64,
-    /// It takes the place of one that is gone: its node votes no more.
+    /// Whether this disk replaces a lost one, in which case its node does not vote.
     pub lost: bool,
-    /// Time that a sync takes.
+    /// Minimum and maximum fsync latency.
     pub takes: (Micros, Micros),
-    /// More than that, while the disk is slow.
+    /// Additional latency during a slow-disk fault.
     pub slow: Micros,
-    /// The next sync fails.
+    /// Whether the next fsync fails.
     pub fails: bool,
     draws: u64,
 }
 
 impl Disk {
-    /// An empty one.
     pub fn new(takes: (Micros, Micros), seed: u64) -> Self {
         Self { takes, draws: seed, ..Self::default() }
     }
 
-    /// When something written now is durable. While one sync is under way, all that is written
-    /// waits for the next one, together.
+    /// Returns the time at which a write made now is durable. Writes made during an fsync share the
+    /// next one (group commit).
     pub fn time(&mut self, now: Micros) -> Micros {
         let (under_way, next) = self.busy;
         if now < under_way && next > under_way {
@@ -102,7 +100,7 @@ impl Disk {
         self.busy.1
     }
 
-    /// Writes consensus' state up to `last`; when it is durable.
+    /// Syncs the Raft state up to index `last`. Returns the completion time.
     pub fn sync(&mut self, now: Micros, hard: Hard, last: u64) -> Micros {
         let at = self.time(now);
         self.settle(now);
@@ -110,7 +108,7 @@ impl Disk {
         at
     }
 
-    /// When what was written last is durable: now, or later.
+    /// Returns the time at which the latest write is durable, which is `now` at the earliest.
     pub fn durable_at(&mut self, now: Micros) -> Micros {
         self.settle(now);
         self.syncs.back().map_or(now, |sync| sync.at)
@@ -122,24 +120,24 @@ impl Disk {
         }
     }
 
-    /// What is durable by now: term and vote, and the last entry.
+    /// Returns the hard state and last log index that are durable at `now`.
     pub fn durable(&mut self, now: Micros) -> (Hard, u64) {
         self.settle(now);
         self.done.map_or((Hard::default(), 0), |s| (s.hard, s.last))
     }
 
-    /// A snapshot takes the place of the log.
+    /// Replaces the log with a snapshot.
     pub fn install(&mut self, snapshot: &Snapshot) {
         self.snapshot = Some(snapshot.clone());
         self.log.clear();
     }
 
-    /// The log is this, after the snapshot.
+    /// Sets the log entries that follow the snapshot.
     pub fn log_from(&mut self, log: &VecDeque<Rc<Entry>>) {
         self.log.clone_from(log);
     }
 
-    /// The process ends; what it wrote stays, and is durable soon whatever happens.
+    /// Handles a process exit. All writes survive and count as durable.
     pub fn left(&mut self, hard: Hard, log: &VecDeque<Rc<Entry>>) {
         self.hard = hard;
         self.log.clone_from(log);
@@ -149,7 +147,7 @@ impl Disk {
         self.done = Some(Sync { at: 0, hard, last });
     }
 
-    /// The power is cut: what is not durable is gone. `log` is what was written.
+    /// Handles a power cut, which loses all unsynced writes. `log` is the log as written.
     pub fn cut(&mut self, now: Micros, log: &VecDeque<Rc<Entry>>) {
         let (hard, last) = self.durable(now);
         let base = self.snapshot.as_ref().map_or(0, |s| s.last.0);

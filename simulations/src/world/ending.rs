@@ -1,11 +1,11 @@
-//! The end of a run: what every node has, for the journal.
+//! Records the final state of every node in the journal.
 
 use super::{Outcome, World};
 use crate::journal::What;
 use regions::threats::Handling;
 
 impl World<'_> {
-    /// Queues of a node that ends start anew with it: their marks are told before.
+    /// Records a node's admission counts and queue peak, which a restart resets.
     pub(super) fn tell_queues(&mut self, node: usize, run: &super::Running) {
         let detection = &run.detection;
         let (offered, accepted, shed) =
@@ -19,7 +19,7 @@ impl World<'_> {
         }
     }
 
-    /// Tells what every node has, and gives the journal.
+    /// Records the final state of every node and returns the outcome.
     pub(super) fn finish(mut self) -> Outcome {
         for node in 0..self.nodes.len() {
             let Some(run) = self.nodes[node].run.take() else { continue };
@@ -65,7 +65,7 @@ impl World<'_> {
         }
     }
 
-    /// One digest of all that a node knows of threats.
+    /// Records the digest of a node's findings.
     pub(super) fn tell_digest(&mut self, node: usize, run: &super::Running) {
         let floor = run.threats.floor().map(threat::Timestamp::micros);
         let (digest, threats) = (run.threats.digests().all(), run.threats.len() as u64);
@@ -73,27 +73,25 @@ impl World<'_> {
     }
 }
 
-/// A node at a moment, for people.
+/// A summary of a node's state, for display.
 #[derive(Clone, Debug, Default)]
 pub struct NodeState {
-    /// Its name.
     pub name: String,
-    /// Whether it runs, stands still or is down.
+    /// `"up"`, `"paused"` or `"down"`.
     pub standing: &'static str,
-    /// Its term, and whether it leads as it thinks.
     pub term: u64,
-    /// Whether it thinks that it leads.
+    /// Whether the node believes that it is the leader.
     pub leads: bool,
-    /// Up to where it applied the log.
+    /// The last applied log index.
     pub applied: u64,
-    /// For how many workloads it may act.
+    /// Number of workloads with a valid lease.
     pub acting: u32,
-    /// Threats that it knows.
+    /// Number of findings.
     pub threats: usize,
 }
 
 impl World<'_> {
-    /// How all nodes are now.
+    /// Returns the current state of every node.
     pub fn states(&self) -> Vec<NodeState> {
         let state = |(node, planned): (&super::Node, &crate::plan::PlannedNode)| {
             let run = node.run.as_ref();

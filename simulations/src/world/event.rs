@@ -1,4 +1,4 @@
-//! What happens in the virtual world: messages, timers, clients, faults; and in which order.
+//! The events of the virtual world: messages, timers, client operations and faults.
 
 use super::{data, raft};
 use crate::plan::Micros;
@@ -12,7 +12,7 @@ use regions::threats::Record;
 use std::rc::Rc;
 use threat::Timestamp;
 
-/// What nodes and clients say to each other.
+/// A message between nodes.
 #[derive(Clone, Debug)]
 pub enum Body {
     Raft(raft::Message),
@@ -32,7 +32,7 @@ pub enum Body {
     Kept(u64),
 }
 
-/// What a client asks of a node, or a node of the leader.
+/// A request from a client to a node, or from a node to the leader.
 #[derive(Clone, Debug)]
 pub enum NodeRequest {
     Propose(Rc<Request>),
@@ -41,7 +41,7 @@ pub enum NodeRequest {
     Handle(threat::ThreatId, Rc<regions::threats::Said>),
 }
 
-/// What it is told.
+/// The response to a [`NodeRequest`].
 #[derive(Clone, Debug)]
 pub enum NodeResponse {
     Reply(u64, Rc<control_log::Reply>),
@@ -49,29 +49,29 @@ pub enum NodeResponse {
     Judged,
     Handled(usize, regions::clock::Stamp, bool),
     Refused,
-    /// Not now; nothing was done.
+    /// The request had no effect and can be retried.
     Waits,
 }
 
-/// What a node's timer is for.
+/// A node's timer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Timer {
-    /// Look for silence, leases and gossip.
+    /// Runs failure detection, lease renewal and gossip.
     Look,
     Beat,
-    /// Stand for election, or send heartbeats.
+    /// The election or heartbeat timeout, with its generation.
     Raft(u64),
-    /// Something that was written is durable.
+    /// A Raft write has become durable.
     Synced,
-    /// Detection: something is due.
+    /// The detection pipeline has work due.
     Detection,
-    /// A batch of verdicts is on the disk.
+    /// A batch of verdicts has become durable.
     Recorded(u64),
-    /// An append is to be tried again.
+    /// Retries an append.
     Again(u64),
 }
 
-/// Something that will happen.
+/// A scheduled simulation event.
 #[derive(Clone, Debug)]
 pub enum Event {
     Deliver {
@@ -86,12 +86,12 @@ pub enum Event {
         life: u32,
         timer: Timer,
     },
-    /// A client does its next operation.
+    /// A client starts its next operation.
     Client {
         client: usize,
         number: u32,
     },
-    /// A client has waited for long enough.
+    /// A client's attempt times out.
     Patience {
         client: usize,
         ticket: u64,
@@ -120,7 +120,7 @@ pub enum Event {
     Resume {
         node: usize,
     },
-    /// The order of a fault is taken back again.
+    /// Retries ending the drain of the fault with this index.
     EndOrder(usize),
     Heal,
 }

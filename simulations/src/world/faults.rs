@@ -1,4 +1,4 @@
-//! What faults do to models of nodes.
+//! Fault injection for the virtual world.
 
 use super::{Event, World};
 use crate::experiment::{Core, Target};
@@ -9,22 +9,22 @@ use crate::whom::Whom as _;
 use std::collections::{BTreeMap, BTreeSet};
 use std::convert::Infallible;
 
-/// Purposes of drawn numbers.
+/// Random stream ID.
 const ACTORS: u64 = 70;
 
-/// What faults have done and do.
+/// The state of past and active faults.
 #[derive(Debug, Default)]
 pub struct State {
     pub schedule: Schedule,
-    /// Nodes whose power is being cut.
+    /// Nodes that are losing power.
     pub power: BTreeSet<usize>,
-    /// Nodes whose disk is to fail, and when they start again.
+    /// Nodes with a pending disk error, and their restart delay.
     pub disk_restart: BTreeMap<usize, Option<Micros>>,
-    /// How many times more clients send.
+    /// Multiplier for the client request rate.
     pub burst: f64,
-    /// Goals that were told once.
+    /// Coverage goals that have already been recorded.
     pub seen: BTreeSet<&'static str>,
-    /// What nodes will tell clients once it is durable: node, life, when, client, ticket.
+    /// Responses deferred until a write is durable: node, incarnation, due time, client and ticket.
     pub promises: Vec<(usize, u32, Micros, usize, u64)>,
 }
 
@@ -58,7 +58,7 @@ impl Stage for World<'_> {
     fn take_back(&mut self, at: usize, nodes: &[usize]) -> Result<(), Infallible> {
         match &self.plan.faults[at].action {
             Action::DiskSlow(..) => nodes.iter().for_each(|n| self.nodes[*n].disk.slow = 0),
-            // Who wrote nothing meanwhile has not noticed.
+            // A node that wrote nothing in the meantime never noticed the fault.
             Action::DiskFull(_) => nodes.iter().for_each(|n| self.nodes[*n].disk.fails = false),
             Action::ClockDrift(..) => {
                 nodes.iter().for_each(|n| self.nodes[*n].drift(self.now, 1.0));
@@ -80,7 +80,7 @@ impl Stage for World<'_> {
 }
 
 impl World<'_> {
-    /// Puts faults with a time into the queue.
+    /// Schedules the faults that have a fixed start time.
     pub(super) fn plan_faults(&mut self) {
         let (schedule, first) = Schedule::new(self.plan);
         (self.faults.schedule, self.faults.burst) = (schedule, 1.0);
@@ -109,7 +109,7 @@ impl World<'_> {
             }
             Action::DiskError(target, _) | Action::DiskFull(target) => {
                 let nodes = self.up(at, target)?;
-                // Whoever starts a node on a full disk tries in vain until there is room.
+                // A node cannot restart on a full disk until the fault ends.
                 let lasts = Some(self.plan.faults[at].lasts);
                 let restart = if let Action::DiskError(_, after) = action { *after } else { lasts };
                 for node in &nodes {
@@ -142,7 +142,7 @@ impl World<'_> {
                 self.order(at, true);
                 Some(self.targets(at, target, None))
             }
-            // There are no doors here, no bits, and no cores.
+            // This world models no listeners, bytes or CPUs.
             _ => None,
         }
     }
@@ -196,14 +196,16 @@ impl World<'_> {
             self.nodes[node].paused = None;
             self.note(node, What::Resumed);
             self.nodes[node].heard.iter_mut().for_each(|heard| heard.excuse(stopped, now));
-            // Now, however long it was to stand still: without its timers it does not beat.
+            // Deliver held events now, even if the pause was cut short. The node sends no
+            // heartbeats until its timers run.
             for event in std::mem::take(&mut self.nodes[node].held) {
                 self.push(now, event);
             }
         }
     }
 
-    /// Its disk is gone, if that can be spared: what comes back is another node.
+    /// Replaces a node's disk and identity. Returns `false` if too few voters would keep their
+    /// disks for a quorum.
     fn lose_disk(&mut self, node: usize, restart: Option<Micros>) -> bool {
         if !self.can_spare_disk(node, &self.shape.lost) {
             return false;
@@ -220,7 +222,7 @@ impl World<'_> {
         true
     }
 
-    /// The liveness phase: all links are mended, and the core is healthy.
+    /// Starts the liveness phase: restores all links and heals the core nodes.
     pub(super) fn heal(&mut self) {
         let core = self.core();
         let Ok(()) = self.end_faults(&core);
@@ -241,7 +243,7 @@ impl World<'_> {
         self.note(None, What::Heals { core });
     }
 
-    /// Who is healthy from now on.
+    /// Returns the nodes to heal for the liveness phase.
     fn core(&self) -> Vec<usize> {
         match self.plan.core {
             Core::All => (0..self.nodes.len()).collect(),

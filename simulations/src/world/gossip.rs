@@ -1,5 +1,6 @@
-//! How nodes share threats: changes are sent, what got lost is found by comparing, closed ones are
-//! collected. [`regions::gossip`] decides, as in production; here is what is on its way.
+//! Replication of findings: gossip of changes, anti-entropy for lost updates, and garbage
+//! collection of closed findings. The production [`regions::gossip`] code makes the decisions, and
+//! this module carries the messages.
 
 use super::consensus::Asker;
 use super::node::Running;
@@ -18,37 +19,37 @@ use std::time::Duration;
 use threat::entropy::Rng;
 use threat::{ThreatId, Timestamp};
 
-/// Least time between two floors that one leader asks for.
+/// Minimum interval between a leader's proposals to raise the GC floor.
 const COLLECT_EVERY: Micros = 2 * SECOND;
-/// Time without floors before the end of a run.
+/// The floor is not raised this close to the end of a run.
 const QUIET: Micros = 10 * SECOND;
 
-/// Gossip that its sender forgets: purpose of a drawn number.
+/// Random stream ID for dropped gossip.
 const FORGET: u64 = 30;
 
-/// A comparison whose last message has no reply yet.
+/// An anti-entropy session that is waiting for a reply.
 #[derive(Debug)]
 struct Waiting {
     comparison: Comparison,
     floor: Option<Timestamp>,
-    /// Names the message: a reply that comes late is not taken for another's.
+    /// Identifies the message, so that a late reply is not mistaken for the current one.
     ticket: u64,
     since: Duration,
 }
 
-/// What a node knows of the links to others, and what is on its way.
+/// A node's gossip state and messages in flight.
 #[derive(Debug)]
 pub struct Gossip {
     links: Links,
     times: PeerTime,
     rng: Rng,
-    /// Batches without an answer: to whom, by number, since when.
+    /// Unacknowledged batches: recipient, batch number and send time.
     sent: Vec<(u64, u64, Duration)>,
     batches: u64,
-    /// By member.
+    /// By member ID.
     comparing: BTreeMap<u64, Waiting>,
-    /// When this node asked for another floor last, or began to run: those who were not asked for
-    /// anything yet must not seem to be away.
+    /// Time at which this node last proposed a floor, or started. Peers that have not been
+    /// contacted yet must not be mistaken for absent ones.
     pub raised: Micros,
 }
 
@@ -67,13 +68,13 @@ impl Gossip {
 }
 
 impl World<'_> {
-    /// The time that a node reckons with.
+    /// Returns the node's wall time, bounded by its peers' clocks.
     fn wall(&self, run: &Running) -> Timestamp {
         run.gossip.times.bound(self.nodes[run.me].wall(self.now), self.clock(run))
     }
 
-    /// Others who are members. Who is none itself shares nothing: a node that lost its disk is
-    /// another one, which nobody knows of until it is in the log.
+    /// Updates the gossip peers from the log. A node that is not a member has no peers, as after a
+    /// disk loss until its new identity is committed.
     pub(super) fn members(&mut self, run: &mut Running) {
         let mut members: BTreeSet<u64> = run.log.nodes().present().keys().copied().collect();
         if !members.remove(&run.id) {
@@ -84,23 +85,24 @@ impl World<'_> {
         self.settle(run);
     }
 
-    /// What a leader would have the floor raised to.
+    /// Returns the command that raises the GC floor, if one is due.
     pub(super) fn next_floor(&mut self, run: &mut Running) -> Option<Command> {
         let retention = Duration::from_micros(self.plan.tuning.retention);
         if run.threats.is_empty() || self.plan.tuning.retention > self.plan.end() {
             return None;
         }
-        // Nodes differ for a while after a floor. It is a change, as words are, and those end
-        // before the time in which all have to come together.
+        // Nodes diverge for a while after a new floor. Like triage updates, floor changes stop
+        // early enough for the nodes to converge.
         if self.now + QUIET > self.plan.end() {
             return None;
         }
-        // As seldom as in production, where a floor outlives many comparisons.
+        // As in production, a floor outlasts many anti-entropy rounds.
         let local = self.nodes[run.me].local(self.now);
         if local < run.gossip.raised + COLLECT_EVERY {
             return None;
         }
-        // By the log: one that lost its disk is another one, and its former self a member still.
+        // Use the log's membership, in which the old identity of a node that lost its disk is still
+        // present.
         let members = run.log.nodes().present().keys().copied().filter(|id| *id != run.id);
         let members: BTreeSet<u64> = members.collect();
         let answering = run.gossip.links.answering();
@@ -109,7 +111,7 @@ impl World<'_> {
         Some(Command::RaiseFloor { expected: run.threats.floor(), floor })
     }
 
-    /// Sends what changed, and begins comparisons that are due.
+    /// Sends changed records and starts due anti-entropy sessions.
     pub(super) fn gossip(&mut self, run: &mut Running) {
         self.settle(run);
         let now = self.clock(run);
@@ -135,7 +137,7 @@ impl World<'_> {
         }
     }
 
-    /// Sends records to all that are to have them now.
+    /// Sends records to every peer that is ready for them.
     fn share(&mut self, run: &mut Running, now: Duration, records: &Rc<Vec<Record>>) {
         let members: Vec<u64> = run.gossip.links.all().keys().copied().collect();
         for id in members {
@@ -147,7 +149,7 @@ impl World<'_> {
             let drawn = self.plan.draw(FORGET, id << 6 | run.me as u64, batch);
             let forgets = self.now < self.plan.duration;
             if forgets && unit(drawn) < self.plan.tuning.gossip_forgotten {
-                // As if it had arrived.
+                // Pretend that the batch was delivered.
                 run.gossip.links.arrived(id);
                 continue;
             }
@@ -157,14 +159,15 @@ impl World<'_> {
         }
     }
 
-    /// Sends to a member; what goes to one that lost its disk reaches nobody.
+    /// Sends a message to a member ID. It is dropped if that member has lost its disk.
     fn send_to(&mut self, run: &Running, id: u64, at: Micros, body: Body) {
         if let Some(to) = self.place_of(id) {
             self.send((run.me, to), Lane::Gossip, at, body);
         }
     }
 
-    /// Whether what a node says counts here: it is a member, and said it above the same floor.
+    /// Returns whether to accept a peer's message: the peer must be a member and have the same GC
+    /// floor.
     fn counts(&mut self, run: &Running, from: usize, floor: Option<Timestamp>) -> bool {
         let same = floor == run.threats.floor();
         if !same {
@@ -173,7 +176,7 @@ impl World<'_> {
         same && run.gossip.links.all().contains_key(&self.nodes[from].id)
     }
 
-    /// Records of another node.
+    /// Merges records from another node.
     pub(super) fn records(
         &mut self,
         run: &mut Running,
@@ -205,14 +208,14 @@ impl World<'_> {
         if taken { own.links.arrived(to) } else { own.links.lost(to, String::new()) }
     }
 
-    /// Begins a round of a comparison.
+    /// Starts an anti-entropy round.
     fn begin(&mut self, run: &mut Running, mut comparison: Comparison) {
         comparison.begin(&run.threats, self.wall(run));
         let floor = run.threats.floor();
         self.go_on(run, comparison, floor, self.now);
     }
 
-    /// Sends the next message of a comparison at a time, or ends the round.
+    /// Sends the next anti-entropy message at `at`, or ends the round.
     fn go_on(
         &mut self,
         run: &mut Running,
@@ -233,7 +236,7 @@ impl World<'_> {
         }
     }
 
-    /// A step of a comparison that another node began.
+    /// Handles a step of an anti-entropy session that another node started.
     pub(super) fn compare(
         &mut self,
         run: &mut Running,
@@ -254,7 +257,7 @@ impl World<'_> {
         Reply::new(anti_entropy::answer(&mut run.threats, &mut run.stamps, now, message), wall)
     }
 
-    /// The reply to a step; none when it did not count there.
+    /// Handles the reply to an anti-entropy step. `None` means that the peer rejected the step.
     pub(super) fn compared(
         &mut self,
         run: &mut Running,
@@ -291,7 +294,7 @@ impl World<'_> {
         self.go_on(run, comparison, floor, at);
     }
 
-    /// An analyst's word.
+    /// Applies an analyst's triage update.
     pub(super) fn handle(&mut self, run: &mut Running, asker: Asker, id: ThreatId, said: &Said) {
         self.settle(run);
         let now = self.wall(run);

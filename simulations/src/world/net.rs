@@ -1,11 +1,11 @@
-//! Links between nodes: how long a message takes, and whether it arrives.
+//! The virtual network: message latency, loss and ordering.
 
 use super::{Event, World};
 use crate::plan::{MILLI, Micros, unit};
 use crate::schedule::Trouble;
 use std::collections::BTreeMap;
 
-/// Messages on one lane arrive in the order in which they were sent, as on one connection.
+/// An ordered channel on a link. Messages in one lane arrive in order, as on one connection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Lane {
     Raft,
@@ -14,24 +14,23 @@ pub enum Lane {
     Data,
 }
 
-/// Lanes.
 const LANES: usize = 4;
 
-/// Purposes of drawn numbers.
+/// Random stream IDs.
 const JITTER: u64 = 1;
 const LOSS: u64 = 2;
 const AGAIN: u64 = 3;
 
-/// All links.
+/// The state of all links.
 #[derive(Debug)]
 pub struct Net {
     nodes: usize,
     trouble: Vec<Trouble>,
-    /// By link: messages that were sent.
+    /// Number of messages sent, by link.
     sent: Vec<u64>,
-    /// By link and lane: when the last one arrives.
+    /// Arrival time of the last message, by link and lane.
     last: Vec<[Micros; LANES]>,
-    /// Waiting for clogged links.
+    /// Messages held by clogged links.
     pub held: Vec<(usize, usize, Event)>,
 }
 
@@ -50,7 +49,7 @@ impl Net {
         &self.trouble[from * self.nodes + to]
     }
 
-    /// Links are as faults have them, from the first to the second of each pair.
+    /// Replaces the active link faults, keyed by `(from, to)`.
     pub fn set(&mut self, troubles: &BTreeMap<(usize, usize), Trouble>) {
         self.trouble.fill(Trouble::default());
         for ((from, to), trouble) in troubles {
@@ -60,7 +59,7 @@ impl Net {
 }
 
 impl World<'_> {
-    /// Sends a message that leaves its sender at `at`, if the sender lives then.
+    /// Sends a message at `at`, provided that the sender is still alive then.
     pub(super) fn send(
         &mut self,
         (from, to): (usize, usize),
@@ -100,7 +99,7 @@ impl World<'_> {
         self.push(arrives, event);
     }
 
-    /// Lets go what waited for links that are free again.
+    /// Releases the messages held by links that are no longer clogged.
     pub(super) fn unclog(&mut self) {
         let held = std::mem::take(&mut self.net.held);
         for (from, to, event) in held {

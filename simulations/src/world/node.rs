@@ -1,4 +1,4 @@
-//! One node: what it is while it runs, what it starts from and what it leaves behind.
+//! A virtual node: its in-memory state, startup and termination.
 
 use super::consensus::Asking;
 use super::data::Data;
@@ -20,7 +20,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::Duration;
 use threat::Timestamp;
 
-/// The clock that a node's parts read: set before each of its steps.
+/// The monotonic clock that a node's components read. It is set before each step.
 #[derive(Debug, Default)]
 pub struct Local(AtomicU64);
 
@@ -36,14 +36,14 @@ impl Clock for Local {
     }
 }
 
-/// A node that runs.
+/// The in-memory state of a running node.
 pub struct Running {
     pub me: usize,
-    /// Its id in the cluster.
+    /// The node ID in the cluster.
     pub id: u64,
     pub clocks: Arc<Local>,
     pub raft: Raft,
-    /// What is applied.
+    /// The applied control log state.
     pub log: ControlLog,
     pub applied: u64,
     pub chain: u64,
@@ -55,34 +55,34 @@ pub struct Running {
     pub gossip: Gossip,
     pub detection: Detection,
     pub data: Data,
-    /// What of the log was looked at last.
+    /// The last log index that the coordinator has processed.
     pub learned: u64,
-    /// Workloads that it may act for, as was noted last: how many, and which.
+    /// The last recorded number of active workloads, and a fingerprint of their set.
     pub acting: u32,
     pub acted: (u64, u64),
 }
 
-/// A node, up or not.
+/// The state of a node that survives restarts.
 pub struct Node {
     pub id: u64,
     pub disk: Disk,
     pub run: Option<Box<Running>>,
     pub life: u32,
     pub down: bool,
-    /// When its last life ended.
+    /// Time at which the previous incarnation terminated.
     pub ended: Micros,
-    /// Until when it stands still; it may be woken before.
+    /// End time of the current pause. Healing may resume the node earlier.
     pub paused: Option<Micros>,
-    /// When it last began to stand still.
+    /// Start time of the latest pause.
     pub stopped: Micros,
-    /// What came for it while it stood still, in this order.
+    /// Events that arrived during the pause, in order.
     pub held: Vec<Event>,
-    /// By place: how this life of it heard the others.
+    /// The heartbeats that this incarnation has received, by sender index.
     pub heard: Vec<Heard>,
-    /// How fast its clock runs, and from where: true and local time.
+    /// The clock rate, and the simulation and local times at which it was set.
     pub rate: f64,
     anchor: (Micros, f64),
-    /// How far its wall clock is off.
+    /// Wall clock offset, in microseconds.
     pub offset: i64,
 }
 
@@ -101,31 +101,31 @@ impl Node {
             held: Vec::new(),
             heard: Vec::new(),
             rate: 1.0,
-            // Nodes were started at different times.
+            // Give each node's monotonic clock a different origin.
             anchor: (0, (seed % 1_000_000_000) as f64 + 10_000_000.0),
             offset: 0,
         }
     }
 
-    /// The node's own time, which never jumps.
+    /// Returns the node's monotonic time.
     pub fn local(&self, now: Micros) -> Micros {
         (self.anchor.1 + (now - self.anchor.0) as f64 * self.rate) as Micros
     }
 
-    /// The node's clock runs this fast from now on.
+    /// Changes the node's clock rate from `now` on.
     pub fn drift(&mut self, now: Micros, rate: f64) {
         self.anchor = (now, self.local(now) as f64);
         self.rate = rate;
     }
 
-    /// Wall time as the node has it.
+    /// Returns the node's wall time.
     pub fn wall(&self, now: Micros) -> Timestamp {
         Timestamp::from_micros(START + now as i64 + self.offset)
     }
 }
 
-/// The log of a cluster that was founded some time ago: all nodes are admitted, all workloads have
-/// owners, and two bundles are known.
+/// Builds the control log of an established cluster: all nodes are admitted, all workloads have
+/// owners, and three bundles are ready.
 pub fn founding(plan: &Plan) -> ControlLog {
     let (mut log, mut sequence) = (ControlLog::default(), 0);
     let client = Client { opened: 0, nonce: 0 };
@@ -166,10 +166,10 @@ pub fn founding(plan: &Plan) -> ControlLog {
     log
 }
 
-/// What a node asks for when it comes for the first time, or again.
+/// Builds the command with which a node joins or rejoins.
 pub fn joining(plan: &Plan, at: usize, id: u64, incarnation: u64) -> Command {
     let node = &plan.nodes[at];
-    // A node that lost its disk has another name, too.
+    // A node that lost its disk also gets a new name.
     let again = if id as usize == at + 1 { String::new() } else { format!("-{id}") };
     Command::JoinNode {
         node: id,
@@ -181,7 +181,7 @@ pub fn joining(plan: &Plan, at: usize, id: u64, incarnation: u64) -> Command {
 }
 
 impl World<'_> {
-    /// Starts a node from what is on its disk.
+    /// Starts a node from its disk.
     pub(super) fn boot(&mut self, at: usize) {
         let (now, plan) = (self.now, self.plan);
         let node = &mut self.nodes[at];
@@ -243,7 +243,7 @@ impl World<'_> {
         });
     }
 
-    /// A process ends. With `power`, what was not durable is lost; else all that it wrote stays.
+    /// Terminates a node. With `power_cut`, unsynced writes are lost.
     pub(super) fn end(&mut self, at: usize, power: bool, restart: Option<Micros>) {
         let now = self.now;
         let node = &mut self.nodes[at];
@@ -251,7 +251,7 @@ impl World<'_> {
             return;
         }
         (node.down, node.ended, node.paused) = (true, now, None);
-        // What a process has not read goes with it.
+        // Undelivered events are lost with the process.
         node.held.clear();
         node.life += 1;
         node.disk.fails = false;
@@ -268,7 +268,7 @@ impl World<'_> {
         }
     }
 
-    /// What a process leaves on its disk when it ends.
+    /// Updates a node's disk with the writes that survive its termination.
     pub(super) fn leave_disk(&mut self, at: usize, run: &Running) {
         self.tell_queues(at, run);
         let now = self.now;
@@ -286,7 +286,7 @@ impl World<'_> {
     }
 }
 
-/// What a disk has of threats, and the latest stamp in it.
+/// Loads the findings from a disk, and returns them with their latest stamp.
 fn threats(disk: &Disk) -> (ThreatState, Stamp) {
     let limits = Limits { records: 100_000, bytes: 64 << 20, ..Limits::default() };
     let mut state = ThreatState::with_limits(digest::key_of("virtual"), limits);
@@ -296,7 +296,7 @@ fn threats(disk: &Disk) -> (ThreatState, Stamp) {
         if let Some(stamp) = record.handling().and_then(regions::threats::Handling::last) {
             last = last.max(stamp);
         }
-        // What was stored was checked before.
+        // Stored records have already been validated.
         let _ = state.restore(record.clone(), *sequence);
     }
     (state, last)

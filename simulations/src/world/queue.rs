@@ -1,32 +1,30 @@
-//! What will happen, in order of time; what happens at one time in the order in which it was made.
+//! The event queue, ordered by time and then by insertion.
 
 use super::event::Event;
 use crate::plan::Micros;
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
-/// Bits of a key that say where the event lies.
+/// Number of low bits of a key that hold the event's slot.
 const PLACE: u32 = 24;
 
-/// Events that will happen. What is sorted is small keys: events are many times as large, and a
-/// heap moves each of its entries about a dozen times.
+/// A priority queue of events. The heap holds only small keys, because events are much larger and a
+/// heap moves each entry about a dozen times.
 #[derive(Default)]
 pub struct Queue {
-    /// Time, number and place of each event.
+    /// The time of each event, and its sequence number and slot packed together.
     keys: BinaryHeap<Reverse<(Micros, u64)>>,
     events: Vec<Option<Event>>,
     free: Vec<usize>,
-    /// Events that were ever put in.
+    /// Number of events ever pushed.
     made: u64,
 }
 
 impl Queue {
-    /// Whether nothing will happen.
     pub fn is_empty(&self) -> bool {
         self.keys.is_empty()
     }
 
-    /// Puts one in.
     pub fn push(&mut self, at: Micros, event: Event) {
         self.made += 1;
         let place = self.free.pop().unwrap_or(self.events.len());
@@ -34,11 +32,11 @@ impl Queue {
             Some(free) => *free = Some(event),
             None => self.events.push(Some(event)),
         }
-        // A run ends long before there are as many as a key can tell apart.
+        // A run ends long before the sequence number can overflow the key.
         self.keys.push(Reverse((at, self.made << PLACE | place as u64)));
     }
 
-    /// The next one and its time, if that is not after the end.
+    /// Removes and returns the next event and its time, unless that is after `end`.
     pub fn pop(&mut self, end: Micros) -> Option<(Micros, Event)> {
         let Reverse((at, _)) = self.keys.peek()?;
         if *at > end {

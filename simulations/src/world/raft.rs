@@ -1,10 +1,10 @@
-//! Consensus as the virtual world models it: elections, replication, snapshots and confirmed reads
-//! after Raft (Ongaro, Ousterhout: "In search of an understandable consensus algorithm", 2014).
+//! A model of Raft with elections, replication, snapshots and linearizable reads (Ongaro and
+//! Ousterhout, "In search of an understandable consensus algorithm", 2014).
 //!
-//! In production this is openraft, which cannot be stepped from outside. The model is here so that
-//! what stands on consensus meets what consensus really does: leaders that do not know yet that
-//! they were replaced, entries that were written and got lost, replies that never came, nodes that
-//! are far behind. Its voters are fixed; one that lost its disk keeps quiet from then on.
+//! Production uses openraft, which cannot be stepped externally. The model exposes the code above
+//! consensus to its real behaviour: stale leaders, uncommitted entries that get lost, missing
+//! replies and lagging nodes. The voter set is fixed, and a voter that loses its disk never votes
+//! again.
 
 mod leading;
 mod words;
@@ -25,7 +25,7 @@ enum Role {
     Leader(Box<Leading>),
 }
 
-/// One node's part in consensus.
+/// One node's Raft state machine.
 #[derive(Debug)]
 pub struct Raft {
     me: usize,
@@ -36,15 +36,15 @@ pub struct Raft {
     pub commit: u64,
     role: Role,
     pub leader: Option<usize>,
-    /// When a leader was heard last, on the local clock.
+    /// Local time of the last message from a leader.
     heard: Micros,
-    /// When to stand for election, on the local clock.
+    /// The election deadline, in local time.
     pub deadline: Micros,
     draws: u64,
 }
 
 impl Raft {
-    /// A node that starts from what its disk has.
+    /// Restores a node from its disk.
     pub fn start(me: usize, disk: &Disk, local: Micros, seed: u64, shape: &Shape) -> Self {
         let (base, snapshot) = match &disk.snapshot {
             Some(snapshot) => (snapshot.last, Some(snapshot.clone())),
@@ -86,7 +86,7 @@ impl Raft {
         self.base.0
     }
 
-    /// Entries that are kept, for the disk.
+    /// Returns the entries after the snapshot.
     pub const fn log(&self) -> &VecDeque<Rc<Entry>> {
         &self.log
     }
@@ -95,7 +95,7 @@ impl Raft {
         self.hard
     }
 
-    /// The term that it leads, as it thinks.
+    /// Returns the current term if this node believes that it is the leader.
     pub const fn leads(&self) -> Option<u64> {
         if let Role::Leader(_) = self.role { Some(self.hard.term) } else { None }
     }
@@ -108,7 +108,7 @@ impl Raft {
         if index == self.base.0 { Some(self.base.1) } else { self.entry(index).map(|e| e.term) }
     }
 
-    /// Writes what is asked, if it leads; its index and term.
+    /// Appends an entry and returns its index and term, or `None` if this node is not the leader.
     pub fn propose(
         &mut self,
         (now, requests): (Micros, Vec<Rc<Request>>),
@@ -125,12 +125,12 @@ impl Raft {
         Some((self.last().0, term))
     }
 
-    /// Makes what is there durable; when it will be.
+    /// Syncs the hard state and the log. Returns the completion time.
     fn sync(&self, now: Micros, disk: &mut Disk) -> Micros {
         disk.sync(now, self.hard, self.last().0)
     }
 
-    /// The deadline has come: it stands for election.
+    /// Starts an election if the deadline has passed.
     pub fn stand(
         &mut self,
         (now, local): (Micros, Micros),
@@ -158,8 +158,8 @@ impl Raft {
 
     fn win(&mut self, now: Micros, disk: &mut Disk, shape: &Shape, out: &mut Out) {
         let Role::Candidate(votes) = &self.role else { return };
-        // Its own vote may be all it needs: a power cut must not take that back, or it leads the
-        // same term twice.
+        // The node's own vote may be a majority. It must be durable first, or a power cut could let
+        // the node lead the same term twice.
         if votes.len() < shape.majority() || disk.durable(now).0 != self.hard {
             return;
         }
@@ -178,7 +178,7 @@ impl Raft {
         self.propose((now, Vec::new()), disk, shape, out);
     }
 
-    /// Something that was written is durable: its own vote, or entries.
+    /// Handles a completed fsync of this node's vote or entries.
     pub fn synced(&mut self, now: Micros, disk: &mut Disk, shape: &Shape, out: &mut Out) {
         self.win(now, disk, shape, out);
         self.advance(now, disk, shape);
@@ -192,7 +192,7 @@ impl Raft {
         self.role = Role::Follower;
     }
 
-    /// Takes a message; `local` is the node's clock.
+    /// Handles a message. `local` is the time on the node's clock.
     pub fn take(
         &mut self,
         (now, local): (Micros, Micros),
@@ -266,7 +266,7 @@ impl Raft {
         shape: &Shape,
         out: &mut Out,
     ) {
-        // Who hears its leader helps nobody to replace it.
+        // Leader stickiness: ignore vote requests while the current leader is alive.
         let steady = self.leader.is_some() && local < self.heard + shape.tuning.consensus.1;
         if disk.lost || (steady && self.leads().is_none()) {
             return;
@@ -286,7 +286,7 @@ impl Raft {
         out.sends.push((from, Message::Voted { term, granted }, at));
     }
 
-    /// Whether the sender leads; if it did once, it is told that it does not any more.
+    /// Accepts the sender as leader, or rejects it and returns `false` if its term is stale.
     fn obeys(
         &mut self,
         (now, local): (Micros, Micros),
@@ -297,8 +297,8 @@ impl Raft {
     ) -> bool {
         if term < self.hard.term {
             let (term, end) = (self.hard.term, self.last().0);
-            // It carries this node's term, which the sender may lead by now: what it asked in an
-            // earlier one must not count as asked in this.
+            // The reply carries this node's term, which the sender may lead by the time it arrives.
+            // Round 0 keeps it from confirming leadership in that term.
             let answer = Message::Appended { term, matched: None, end, round: (0, 0) };
             out.sends.push((from, answer, disk.durable_at(now)));
             return false;
@@ -313,7 +313,8 @@ impl Raft {
         true
     }
 
-    /// Up to where the log is the leader's now.
+    /// Appends entries. Returns the index up to which the log matches the leader's, or `None` on a
+    /// mismatch.
     fn append(&mut self, append: &Append) -> Option<u64> {
         let (mut at, term) = append.before;
         if at >= self.base.0 && self.term_of(at) != Some(term) {
@@ -333,12 +334,12 @@ impl Raft {
         Some(at)
     }
 
-    /// Whether enough entries are applied to be replaced by a snapshot.
+    /// Returns whether enough entries have been applied to take a snapshot.
     pub fn wants_snapshot(&self, applied: u64, shape: &Shape) -> bool {
         applied.saturating_sub(self.base.0) >= shape.tuning.snapshot_entries
     }
 
-    /// Replaces entries by the state that they led to.
+    /// Replaces the entries up to `applied` with a snapshot.
     pub fn compact(&mut self, applied: u64, state: Rc<Vec<u8>>, disk: &mut Disk) {
         let Some(term) = self.term_of(applied) else { return };
         let snapshot = Snapshot { last: (applied, term), state };

@@ -1,7 +1,8 @@
-//! How long voters were silent for each other, as the harness saw it, and for how long they will
-//! not believe each other for that. Nodes that fell silent again and again have to beat for the
-//! longer, so that links which flap do not move everything to and fro. Where no voter can be
-//! spared, that is time in which nobody counts as failed.
+//! The harness's own model of the failure detector's flap damping, used to extend liveness bounds.
+//!
+//! A node that repeatedly fell silent must send more heartbeats before it is trusted again, so that
+//! flapping links do not move workloads back and forth. If no voter can be spared, no failure can
+//! be committed during that time.
 
 use super::World;
 use crate::plan::Micros;
@@ -9,39 +10,38 @@ use cluster::coordinator::limits::BEAT_EVERY;
 use regions::failure_detector::{DEAD_OWES, DOUBLINGS, OBSERVER_GAP, SUSPECT_OWES, Settings};
 use std::collections::BTreeSet;
 
-/// Between two beats.
 const BEAT: Micros = BEAT_EVERY.as_micros() as Micros;
 
-/// By how many thousandths a clock may be fast or slow: the most that a plan makes it, and what
-/// leases bear.
+/// Maximum clock drift in thousandths. It bounds the drift in any plan, and is the amount that
+/// leases tolerate.
 const DRIFT: Micros = 50;
 
-/// What one node heard of another one.
+/// The heartbeats that one node has received from another.
 #[derive(Clone, Copy, Debug)]
 pub struct Heard {
-    /// The last beat, or when the listener began to listen.
+    /// Time of the last heartbeat, or of the listener's start.
     last: Micros,
-    /// How often it may have been suspected.
+    /// Upper bound on the number of times that the sender was suspected.
     falls: u32,
-    /// Whether it was surely taken for dead the last time. One that was suspect alone is believed
-    /// after half as many beats, and can fall again so much sooner.
+    /// Whether the sender was certainly declared dead the last time. A node that was only suspected
+    /// is trusted after half as many heartbeats, and can be suspected again that much sooner.
     died: bool,
-    /// Since when it beats again after the last time.
+    /// Time at which heartbeats resumed after the last suspicion.
     since: Micros,
-    /// For how long the listener stood still since then: what came in that time waited, and came
+    /// Total time for which the listener has been paused since then. Heartbeats from a pause arrive
     /// all at once.
     still: Micros,
-    /// Whether it may have been suspected since the last beat.
+    /// Whether the sender may have been suspected since its last heartbeat.
     fell: bool,
 }
 
 impl Heard {
-    /// Nothing yet, by one that listens from now on.
+    /// Creates an empty history for a listener that starts at `now`.
     pub const fn from(now: Micros) -> Self {
         Self { last: now, falls: 0, died: false, since: now, still: 0, fell: false }
     }
 
-    /// A beat arrives.
+    /// Records a heartbeat.
     pub fn beat(&mut self, now: Micros) {
         self.silent(now);
         if std::mem::take(&mut self.fell) {
@@ -50,10 +50,10 @@ impl Heard {
         self.last = now;
     }
 
-    /// Nothing came until now, and the listener listened.
+    /// Accounts for the silence up to `now`, during which the listener was running.
     fn silent(&mut self, now: Micros) {
-        // A shorter silence makes nobody suspect, whatever was usual before: phi is under three at
-        // three deviations, by the clock of who listens, which may be fast.
+        // A shorter silence never causes suspicion, whatever the history: phi stays under three
+        // within three deviations, measured on the listener's possibly fast clock.
         let Settings { period, pause, min_deviation, silence, .. } = Settings::default();
         let late = (pause + period + 3 * min_deviation).as_micros() as Micros;
         let silent = now.saturating_sub(self.last);
@@ -61,7 +61,7 @@ impl Heard {
             return;
         }
         if !self.fell {
-            // Who was not believed yet does not fall.
+            // A node that is not yet trusted again cannot incur a new suspicion.
             let beating = self.last.saturating_sub(self.since);
             let given = (beating + beating * DRIFT / 1_000) / BEAT + 1;
             let least = if self.died { DEAD_OWES } else { SUSPECT_OWES };
@@ -71,8 +71,8 @@ impl Heard {
         self.died |= silent - silent * DRIFT / 1_000 >= silence.as_micros() as Micros;
     }
 
-    /// The listener stood still for a while, until now. It starts to wait anew then, but who was
-    /// suspected before stays so. A short while it does not notice, and takes for silence.
+    /// Accounts for a listener pause from `stopped` to `now`. The listener's timeouts restart, but
+    /// existing suspicions remain. A short pause goes unnoticed and counts as silence.
     pub fn excuse(&mut self, stopped: Micros, now: Micros) {
         let still = now.saturating_sub(stopped);
         if still - still * DRIFT / 1_000 > OBSERVER_GAP.as_micros() as Micros {
@@ -82,19 +82,20 @@ impl Heard {
         }
     }
 
-    /// Beats that are owed now, at most, if none is missed from now on.
+    /// Returns an upper bound on the heartbeats still needed to regain trust, if none is missed
+    /// from now on.
     pub fn owes(mut self, now: Micros) -> u32 {
         self.beat(now);
         self.left(now)
     }
 
-    /// Beats that the last fall costs, if the first one costs so many.
+    /// Returns the heartbeat penalty of the latest suspicion, given the penalty of the first.
     fn owed(&self, first: u32) -> u32 {
         let doublings = self.falls.saturating_sub(1).min(DOUBLINGS);
         if self.falls == 0 { 0 } else { first << doublings }
     }
 
-    /// Those that are surely not given yet.
+    /// Returns the part of the penalty that may still be outstanding.
     fn left(&self, now: Micros) -> u32 {
         let given = now.saturating_sub(self.since + self.still) / BEAT;
         self.owed(DEAD_OWES).saturating_sub(given as u32)
@@ -102,16 +103,17 @@ impl Heard {
 }
 
 impl World<'_> {
-    /// Beats until a majority of the voters believes a majority, if this core is healthy.
+    /// Returns the number of heartbeats until a majority of the voters trusts a majority, once
+    /// `core` is healthy.
     pub(super) fn owed(&self, core: &[usize]) -> u32 {
-        // Who lost its disk is another node, and has no vote on failures.
+        // A node that lost its disk has a new identity and no vote on failures.
         let runs = |at: usize| {
             let node = &self.nodes[at];
             !node.disk.lost && (core.contains(&at) || (!node.down && node.paused.is_none()))
         };
         let there: Vec<usize> = self.shape.voters.iter().copied().filter(|v| runs(*v)).collect();
         let owes = |by: usize, of: usize| {
-            // One that starts now has nothing against anybody.
+            // A node that starts now suspects no other node.
             let knows = by != of && !self.nodes[by].down;
             if knows { self.nodes[by].heard[of].owes(self.now) } else { 0 }
         };
@@ -189,7 +191,8 @@ mod tests {
         let mut now = 10 * SECOND;
         heard.beat(now);
         assert_eq!(heard.owes(now), 4);
-        // Three more are all that is owed: whoever counted four of them sees a second fall.
+        // Three more heartbeats complete the penalty of four, so the next silence is a second
+        // suspicion.
         for _ in 0..3 {
             now += SECOND / 2;
             heard.beat(now);

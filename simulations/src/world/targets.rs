@@ -1,4 +1,4 @@
-//! Who does what now, for faults that hit roles.
+//! Resolves role targets in the virtual world.
 
 use super::World;
 use crate::experiment::Role;

@@ -57,7 +57,7 @@ fn every_experiment_of_the_library_passes_its_first_seed() {
         while let Some((name, text)) = next() {
             let experiment = Experiment::parse(text).unwrap();
             if experiment.world == Place::Processes {
-                // It needs a program and a host that lets it run: `tests/process/real_nodes.rs`.
+                // These need the binary and a capable host. See `tests/process/real_nodes.rs`.
                 continue;
             }
             let run = Run::of(&expand(&experiment, 1), &experiment);

@@ -1,5 +1,5 @@
-//! Verdicts of the virtual world: what voters say follows from what the harness knows of an event;
-//! the vote is production's.
+//! Verdicts in the virtual world. Voter scores derive from an event's ground truth, and production
+//! code combines them.
 
 use crate::journal::Truth;
 use detection::blend::Tails;
@@ -12,12 +12,12 @@ use threat::{
     Verdict, VerdictSource, Vote,
 };
 
-/// Tails of what a voter takes for a threat and for none, and the threshold between.
+/// Tail scores for malicious and benign events, and the threshold between them.
 const HIGH: f32 = 5.0;
 const LOW: f32 = 0.5;
 const THRESHOLD: f32 = 3.0;
 
-/// The vote on an event, by production's rules.
+/// Combines the voters' replies into a verdict with the production logic.
 pub fn vote(truth: Truth, answers: &BTreeMap<DetectorKind, Result<(), Absence>>) -> Verdict {
     let tail = if truth == Truth::Benign { LOW } else { HIGH };
     let votes = voters(EventClass::Flow).map(|detector| Vote {
@@ -57,7 +57,7 @@ fn hit() -> RuleHit {
     }
 }
 
-/// The record of a threat of which one event is known.
+/// Builds the record of a finding that has one event.
 pub fn record(host: u32, truth: Truth, micros: i64, count: Count) -> Record {
     let address = std::net::Ipv4Addr::from(0x0a00_0000 + host);
     let entity = threat::entity::Entity::Host(threat::Host::Ip(address.into()));

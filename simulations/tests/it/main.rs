@@ -1,4 +1,4 @@
-//! Failures that must not come back.
+//! Regression tests for failures found by simulation.
 
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 

@@ -1,6 +1,8 @@
-//! Failures that were found and shrunk, each as an experiment in `regressions/`. The name of a file
-//! begins with the invariant that was broken. What a planted bug broke must be broken by it still,
-//! or nothing would find such a bug any more; and must hold without it.
+//! Replays the shrunk experiments in `regressions/`. Each file name starts with the ID of the
+//! invariant that was violated.
+//!
+//! The invariant must hold in every case. If the experiment names a mutant, that mutant must still
+//! violate it, which shows that such a bug remains detectable.
 
 use simulations::experiment::Experiment;
 use simulations::invariants::Finding;

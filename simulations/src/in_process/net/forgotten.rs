@@ -1,11 +1,12 @@
-//! Connections that are forgotten on the way, as by a firewall that starts again: what it does not
-//! know it refuses, or drops without a word. New ones can be made all the same.
+//! Simulates a stateful firewall that restarts and loses its connection table. Existing flows are
+//! reset or silently dropped, while new connections succeed.
 
 use super::{Arrival, Net};
 
 impl Net {
-    /// Ends all connections between hosts, given in both orders. `told` they break; else each side
-    /// believes in them for as long as it can. Says whether there were any that it changes.
+    /// Drops all established connections between `pairs`, which must list both directions. With
+    /// `reset`, both sides receive a reset; otherwise the connections become half-open. Returns
+    /// whether any connection was affected.
     pub fn forget_connections(&mut self, pairs: &[(usize, usize)], told: bool) -> bool {
         let opening = |number: u64| self.opening.contains_key(&(number & !1));
         let between = self.pipes.iter().filter(|(_, pipe)| pairs.contains(&(pipe.from, pipe.to)));
@@ -23,7 +24,7 @@ impl Net {
         any
     }
 
-    /// Breaks all connections that are forgotten: who has one must not find out later.
+    /// Resets all half-open connections, so that their owners do not discover them only later.
     pub fn break_forgotten(&mut self) {
         let forgotten = self.pipes.iter().filter(|(_, pipe)| pipe.forgotten && !pipe.broken);
         let forgotten: Vec<u64> = forgotten.map(|(number, _)| *number).collect();
@@ -56,7 +57,7 @@ mod tests {
         }
     }
 
-    /// A connection from host 0 to host 1, with the number of each side's way.
+    /// Connects host 0 to host 1 and returns each side's outgoing pipe.
     fn connect(net: &mut Net, now: Micros) -> (u64, u64) {
         let there = net.open(0, 1);
         pass(net, now + SECOND);
@@ -64,7 +65,8 @@ mod tests {
         (there, net.accept(1, Waker::noop()).unwrap())
     }
 
-    /// What a side reads that writes on `way`: bytes, none yet, or that the connection is broken.
+    /// Reads from the side that writes to `pipe`. Returns the byte count, `None` if no data is
+    /// ready, or an error after a reset.
     fn read(net: &mut Net, way: u64) -> Option<Result<usize, ()>> {
         let (mut room, waker) = ([0; 8], Waker::noop());
         let mut out = ReadBuf::new(&mut room);

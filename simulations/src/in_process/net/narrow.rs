@@ -1,5 +1,5 @@
-//! Narrow links: what is sent passes one after the other, so many bits a second. What connections
-//! hold on their way bounds how much waits.
+//! Bandwidth limits. Segments are serialized onto the link at a fixed bit rate. The connections'
+//! windows bound the queue.
 
 use super::{Arrival, Net, TICK};
 use crate::plan::{MILLI, Micros};
@@ -7,7 +7,7 @@ use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 impl Net {
-    /// When all of what is sent now is on its way.
+    /// Reserves the link for `segment` and returns the time at which its transmission completes.
     pub(super) fn leaves(
         &mut self,
         now: Micros,
@@ -22,7 +22,7 @@ impl Net {
         self.taken[link]
     }
 
-    /// Lets go at once what waits for links that are narrow no more, each connection in its order.
+    /// Flushes the queues of links whose limit was lifted, preserving each connection's order.
     pub(super) fn widen(&mut self) {
         let now = self.now;
         let free = |link: usize| self.trouble[link].kbit.is_none() && self.taken[link] > now;
@@ -52,7 +52,7 @@ impl Net {
         }
     }
 
-    /// How long the way takes without faults and chance.
+    /// Returns the base latency of a link, without jitter or faults.
     fn delay(&self, (from, to): (usize, usize)) -> Micros {
         let region = |host: usize| self.plan.nodes.get(host).map(|node| node.region);
         match (region(from), region(to)) {
@@ -80,7 +80,7 @@ mod tests {
         regions = { eu = 2 }
     "#;
 
-    /// Tells what has arrived by a time, as one connection's bytes.
+    /// Advances to `now` and returns the bytes received on the test connection.
     fn arrived(net: &mut Net, now: Micros) -> Vec<u8> {
         let mut wakes = Wakes { current: vec![true; 3], reached: vec![false; 3] };
         assert_eq!(net.advance(now, &mut wakes), None);
@@ -94,7 +94,7 @@ mod tests {
         net.pipes.insert(2, Pipe { from: 0, to: 1, ..Pipe::default() });
         net.set(&[((0, 1), Trouble { kbit: Some(80), ..Trouble::default() })].into());
         for n in 0..20 {
-            // A tenth of a second each.
+            // Each segment takes 100 ms.
             net.send(2, Arrival::Bytes(vec![n; 1_000]));
         }
         assert_eq!(arrived(&mut net, 99 * MILLI).len(), 0);

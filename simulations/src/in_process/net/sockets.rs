@@ -1,4 +1,4 @@
-//! What streams, listeners and connects do.
+//! Socket operations on the simulated network.
 
 use super::{Arrival, Door, Net, Opening, Pipe, WINDOW, wake};
 use std::collections::{BTreeSet, VecDeque};
@@ -6,19 +6,19 @@ use std::task::Waker;
 use tokio::io::ReadBuf;
 
 impl Net {
-    /// A host listens from now on.
+    /// Starts listening on `host`.
     pub fn listen(&mut self, host: usize) {
         let door = &mut self.doors[host];
         (door.open, door.powered) = (true, true);
         door.waiting.clear();
     }
 
-    /// Has power and does not listen, as clients.
+    /// Powers on a host that does not listen, such as the client host.
     pub fn power(&mut self, host: usize) {
         self.doors[host].powered = true;
     }
 
-    /// A process ends; without power, its machine says nothing of it.
+    /// Starts tearing down a host's process. Without `powered`, its peers are not notified.
     pub fn ends(&mut self, host: usize, power: bool) {
         self.turn = None;
         let door = Door { powered: power, ..Door::default() };
@@ -34,14 +34,15 @@ impl Net {
         self.ending = Some(BTreeSet::new());
     }
 
-    /// All that the process held is dropped: what comes now is of the next one.
+    /// Finishes the teardown once the process's sockets are dropped. Later activity belongs to the
+    /// next process.
     pub fn ended(&mut self, host: usize) {
         let closed = self.ending.take();
         closed.into_iter().flatten().for_each(|number| self.close(number));
         self.silent.remove(&host);
     }
 
-    /// Asks for a connection; the number of the way there.
+    /// Starts a connection attempt and returns the outgoing pipe.
     pub fn open(&mut self, from: usize, to: usize) -> u64 {
         let number = self.next;
         self.next += 2;
@@ -52,7 +53,7 @@ impl Net {
         number
     }
 
-    /// How a connection that was asked for stands; `waker` hears of a change.
+    /// Polls a connection attempt, and registers `waker` if it is still pending.
     pub fn opening(&mut self, number: u64, waker: &Waker) -> Opening {
         let opening = self.opening.get(&number).copied().unwrap_or(Opening::Refused);
         match opening {
@@ -68,7 +69,7 @@ impl Net {
         opening
     }
 
-    /// The next connection of a host; the number of the way from it.
+    /// Accepts the next connection on `host` and returns its outgoing pipe.
     pub fn accept(&mut self, host: usize, waker: &Waker) -> Option<u64> {
         let door = &mut self.doors[host];
         let taken = door.waiting.pop_front().map(|number| number ^ 1);
@@ -78,7 +79,7 @@ impl Net {
         taken
     }
 
-    /// Takes bytes to send, as many as there is room for; none when the connection is broken.
+    /// Sends as many bytes as fit into the window. Returns `None` if the connection was reset.
     pub fn write(&mut self, number: u64, bytes: &[u8], waker: &Waker) -> Option<usize> {
         let pipe = self.pipes.get_mut(&number).filter(|p| !p.broken)?;
         let room = (WINDOW - pipe.flying).min(bytes.len());
@@ -91,7 +92,7 @@ impl Net {
         Some(room)
     }
 
-    /// Reads what arrived, nothing at the end; none means wait.
+    /// Reads the available bytes, or none at end of stream. Returns `None` if the read would block.
     pub fn read(
         &mut self,
         number: u64,
@@ -119,12 +120,12 @@ impl Net {
         Some(Ok(()))
     }
 
-    /// A side sends no more.
+    /// Shuts down the writing side.
     pub fn shut(&mut self, number: u64) {
         self.send(number, Arrival::End);
     }
 
-    /// A side lets go of both ways: `number` is the one on which it wrote.
+    /// Closes both directions. `id` is the caller's outgoing pipe.
     pub fn close(&mut self, number: u64) {
         if let Some(ending) = &mut self.ending {
             ending.insert(number);

@@ -1,5 +1,5 @@
-//! The timeline as SVG: lanes of nodes by region, bands of faults, pins of violations, and strips
-//! of what clients saw.
+//! Renders the timeline as SVG: node lanes grouped by region, bands for faults, pins for
+//! violations, and charts of client metrics.
 
 use crate::invariants::Finding;
 use crate::journal::What;
@@ -9,13 +9,13 @@ use crate::run::Run;
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
-/// Sizes, in units of the picture.
+/// Dimensions, in SVG user units.
 const LEFT: f64 = 92.0;
 const WIDTH: f64 = 1_000.0;
 const LANE: f64 = 17.0;
 const STRIP: f64 = 42.0;
 const TOP: f64 = 34.0;
-/// How wide a letter of a small text is, about.
+/// Approximate width of a character in small text.
 const LETTER: f64 = 6.5;
 
 struct Scale {
@@ -32,7 +32,7 @@ impl Scale {
     }
 }
 
-/// Where each node's lane is, and the name of the region above the first one of it.
+/// Returns the y coordinate of each node's lane, and of the bottom of the last one.
 fn lanes(run: &Run) -> (Vec<f64>, f64) {
     let mut y = TOP;
     let mut region = usize::MAX;
@@ -48,7 +48,7 @@ fn lanes(run: &Run) -> (Vec<f64>, f64) {
     (lanes, y)
 }
 
-/// The picture.
+/// Renders the timeline of a run.
 pub fn timeline(run: &Run) -> Markup {
     let scale = Scale { end: run.plan.end().max(1) as f64 };
     let (lanes, bottom) = lanes(run);
@@ -128,8 +128,8 @@ fn nodes(run: &Run, scale: &Scale, lanes: &[f64]) -> Markup {
     }
 }
 
-/// Names of faults, and where they are written: in the first row that has room. One that finds none
-/// is left out; its band tells it to whoever points at it.
+/// Places each fault's label in the first row that has space. A label that does not fit is omitted,
+/// and remains available as its band's tooltip.
 fn names<'a>(
     run: &'a Run,
     spans: &[(usize, Micros, Micros)],
@@ -148,7 +148,7 @@ fn names<'a>(
     names
 }
 
-/// Faults as bands, with their names above.
+/// Renders the faults as labelled bands.
 fn bands(run: &Run, scale: &Scale, bottom: f64) -> Markup {
     let mut open: BTreeMap<usize, Micros> = BTreeMap::new();
     let mut spans: Vec<(usize, Micros, Micros)> = Vec::new();

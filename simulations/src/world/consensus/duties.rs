@@ -1,4 +1,4 @@
-//! What a node asks of the log by itself: its duties while it leads, and to be a member.
+//! Commands that a node proposes on its own: leader duties and membership.
 
 use super::{Asker, Look};
 use crate::experiment::Target;
@@ -9,11 +9,11 @@ use regions::control_log::{Command, Request};
 use regions::orders::{self, Order};
 use std::rc::Rc;
 
-/// Pause before a person tries again to end a drain.
+/// Delay before the operator retries ending a drain.
 const ORDER_AGAIN: Micros = SECOND;
 
 impl World<'_> {
-    /// What a leader has to see to.
+    /// Starts a round of leader duties if one is due.
     pub(in crate::world) fn see_to_duties(&mut self, run: &mut Running) {
         let local = self.nodes[run.me].local(self.now);
         if run.raft.leads().is_none() {
@@ -56,7 +56,8 @@ impl World<'_> {
         self.propose(run, Asker::Own, requests);
     }
 
-    /// Asks to be a member in this life, until the log says that it is; one that is new is let in.
+    /// Requests membership for this incarnation until the log confirms it, and then admission if
+    /// the node is new.
     pub(in crate::world) fn join(&mut self, run: &mut Running) {
         let incarnation = self.nodes[run.me].disk.opened;
         let known = run.log.nodes().present().get(&run.id);
@@ -75,7 +76,7 @@ impl World<'_> {
         self.asked(run, Asker::Own, NodeRequest::Propose(request));
     }
 
-    /// A drain begins or ends, by order of a person at the first node that runs.
+    /// Starts or ends a drain, as an operator would on the first running node.
     pub(in crate::world) fn order(&mut self, fault: usize, begins: bool) {
         let Action::Drain(Target::Region(name)) = &self.plan.faults[fault].action else { return };
         let command = orders::command(name, begins.then_some(Order::Drain));
@@ -89,12 +90,13 @@ impl World<'_> {
         });
     }
 
-    /// Nobody leaves a drain standing since no node ran, or none led, when it was to end.
+    /// Retries ending a drain until that takes effect. Earlier attempts may have found no running
+    /// node or no leader.
     pub(in crate::world) fn end_order(&mut self, fault: usize) {
         let Action::Drain(Target::Region(name)) = &self.plan.faults[fault].action else { return };
         let runs = self.first_that_runs().and_then(|node| self.nodes[node].run.as_ref());
         let known = runs.map(|run| orders::all(run.log.settings()));
-        // One that has just started may not have read of it yet.
+        // A node that has just started may not have seen the drain yet.
         let follows = runs.is_some_and(|r| r.raft.leader.is_some() || r.raft.leads().is_some());
         let ended = known.is_some_and(|all| all.keys().all(|region| **region != **name));
         let stands = !(follows && ended);
@@ -108,7 +110,7 @@ impl World<'_> {
     }
 }
 
-/// A command of the node itself.
+/// Wraps `command` in this node's next request.
 fn own(run: &mut Running, command: Command) -> Request {
     run.asking.sequence += 1;
     Request { client: run.asking.client, sequence: run.asking.sequence, command }

@@ -1,17 +1,17 @@
-//! What a leader does: asks the others, counts what they have, and is sure that it leads.
+//! The Raft leader: replication, commitment and leadership confirmation.
 
 use super::super::disk::Disk;
 use super::{Append, Message, Out, Raft, Role, Shape};
 use crate::plan::Micros;
 use std::rc::Rc;
 
-/// What a leader knows of the others.
+/// The leader's view of its followers.
 #[derive(Debug)]
 pub struct Leading {
     pub next: Vec<u64>,
     pub matched: Vec<u64>,
     pub acked: Vec<u64>,
-    /// The question to each that was not answered yet.
+    /// The ID of the outstanding request to each follower.
     pub asked: Vec<Option<u64>>,
     pub questions: u64,
     /// Index of the first entry of the term.
@@ -20,7 +20,7 @@ pub struct Leading {
 }
 
 impl Raft {
-    /// A round that confirms that it leads still: its number.
+    /// Starts a leadership confirmation round and returns its number.
     pub fn confirm(&mut self, now: Micros, shape: &Shape, out: &mut Out) -> Option<u64> {
         let Role::Leader(leading) = &mut self.role else { return None };
         leading.round += 1;
@@ -31,7 +31,8 @@ impl Raft {
         Some(round)
     }
 
-    /// The last round that a majority answered, once it has an entry of its own term committed.
+    /// Returns the latest round that a quorum has acknowledged, once an entry of the current term
+    /// is committed.
     pub fn confirmed(&self, shape: &Shape) -> Option<u64> {
         let Role::Leader(leading) = &self.role else { return None };
         if self.commit < leading.first {
@@ -40,7 +41,7 @@ impl Raft {
         Some(shape.agreed(|v| if v == self.me { leading.round } else { leading.acked[v] }))
     }
 
-    /// Sends to all who wait for something, or have not been heard for a heartbeat.
+    /// Sends a heartbeat, with any missing entries, to every other node.
     pub fn beat(&mut self, now: Micros, shape: &Shape, out: &mut Out) {
         let me = self.me;
         for to in (0..shape.nodes).filter(|n| *n != me) {
@@ -90,7 +91,7 @@ impl Raft {
         let last = self.last().0;
         let Role::Leader(leading) = &mut self.role else { return };
         leading.acked[from] = leading.acked[from].max(round);
-        // An answer that comes twice must not make two questions.
+        // A duplicated reply must not trigger a second request.
         let waited = leading.asked[from].take_if(|asked| *asked == question).is_some();
         match matched {
             Some(index) => {
@@ -98,7 +99,7 @@ impl Raft {
                 leading.next[from] = leading.matched[from] + 1;
             }
             None => {
-                // A node that lost its disk has less than it said before.
+                // A node that lost its disk has fewer entries than it acknowledged before.
                 leading.matched[from] = leading.matched[from].min(end);
                 leading.next[from] = leading.next[from].saturating_sub(1).min(end + 1).max(1);
             }
@@ -108,7 +109,7 @@ impl Raft {
         }
     }
 
-    /// What a majority has on its disks is committed, if it is of this term.
+    /// Commits the highest entry of the current term that is durable on a quorum.
     pub fn advance(&mut self, now: Micros, disk: &mut Disk, shape: &Shape) {
         let Role::Leader(leading) = &self.role else { return };
         let own = disk.durable(now).1;

@@ -1,42 +1,41 @@
-//! What nodes say to each other about consensus, and what they know of the cluster.
+//! The messages and cluster configuration of the Raft model.
 
 use crate::plan::{Micros, Tuning};
 use regions::control_log::Request;
 use std::collections::BTreeSet;
 use std::rc::Rc;
 
-/// An entry of the log.
+/// A log entry.
 #[derive(Debug)]
 pub struct Entry {
-    /// The term in which it was written.
     pub term: u64,
-    /// What is asked; nothing in the first entry of a term.
+    /// The proposed requests. Empty in the first entry of a term.
     pub requests: Vec<Rc<Request>>,
-    /// Tells it from every other entry that there ever was.
+    /// A value that is unique to this entry.
     pub print: u64,
 }
 
-/// A leader's word to a follower.
+/// An `AppendEntries` request.
 #[derive(Debug)]
 pub struct Append {
     pub term: u64,
     pub before: (u64, u64),
     pub entries: Vec<Rc<Entry>>,
     pub commit: u64,
-    /// The round that an answer confirms, and which question this is.
+    /// The confirmation round and the request ID, which the reply echoes.
     pub round: (u64, u64),
 }
 
-/// A state that stands for all entries up to one.
+/// A snapshot of the state machine.
 #[derive(Clone, Debug)]
 pub struct Snapshot {
-    /// Index and term of the last entry in it.
+    /// Index and term of the last included entry.
     pub last: (u64, u64),
-    /// The state's bytes.
+    /// The encoded state.
     pub state: Rc<Vec<u8>>,
 }
 
-/// What nodes say to each other.
+/// A Raft message.
 #[derive(Clone, Debug)]
 pub enum Message {
     Vote { term: u64, last: (u64, u64) },
@@ -46,29 +45,29 @@ pub enum Message {
     Appended { term: u64, matched: Option<u64>, end: u64, round: (u64, u64) },
 }
 
-/// What became of a step.
+/// The output of one Raft step.
 #[derive(Debug, Default)]
 pub struct Out {
-    /// Messages, each with the time at which what it says is durable.
+    /// Messages to send, each with the time at which the state that it reports is durable.
     pub sends: Vec<(usize, Message, Micros)>,
-    /// It gave its vote.
+    /// Whether the node granted a vote.
     pub voted: bool,
-    /// It began to lead.
+    /// Whether the node became the leader.
     pub leads: bool,
-    /// A snapshot is to be installed.
+    /// A snapshot to install.
     pub installed: Option<Snapshot>,
-    /// To be looked at again then, for what was written here.
+    /// The time at which this step's writes are durable and the node must be stepped again.
     pub synced: Option<Micros>,
 }
 
-/// What all nodes know of the cluster.
+/// The cluster configuration shared by all nodes.
 #[derive(Debug)]
 pub struct Shape {
     pub nodes: usize,
     pub voters: Vec<usize>,
-    /// Places of voters whose disk was lost. Who answers there is another node, which has no vote.
+    /// Indices of the voters that lost their disk. Their replacements have no vote.
     pub lost: BTreeSet<usize>,
-    /// The voters as the cluster names them.
+    /// The voters' node IDs.
     pub ids: BTreeSet<u64>,
     pub tuning: Tuning,
 }
@@ -79,7 +78,7 @@ impl Shape {
         Self { nodes, voters, lost: BTreeSet::new(), ids, tuning }
     }
 
-    /// The greatest number that a majority of the voters has reached.
+    /// Returns the highest value that a majority of the voters has reached.
     pub fn agreed(&self, of: impl Fn(usize) -> u64) -> u64 {
         let all = || self.voters.iter().filter(|v| !self.lost.contains(v)).map(|v| of(*v));
         let reached = |least: u64| all().filter(|number| *number >= least).count();
