@@ -1,4 +1,5 @@
-//! What dates in logs leave out (year, time zone, order): options of all commands that read logs.
+//! Options for the information that log dates may omit: year, time zone and field order. Shared by
+//! all commands that read logs.
 
 use clap::Args;
 use host::clock::{self, Clock as _, SystemClock};
@@ -6,21 +7,22 @@ use intake::DateOrder;
 
 #[derive(Args, Default)]
 pub struct Dates {
-    /// Year of syslog dates without one [default: this year, or last year for dates that would be
-    /// in the future]
+    /// Year for syslog dates that lack one [default: the current year, or the previous year if the
+    /// date would be in the future]
     #[arg(long)]
     year: Option<i16>,
-    /// UTC offset of times that name none, such as +02:00 or -0500
+    /// UTC offset for times that lack one, such as +02:00 or -0500
     #[arg(long, value_name = "OFFSET", default_value = "Z", value_parser = offset)]
     #[arg(allow_hyphen_values = true)]
     timezone: i32,
-    /// Order of dates like 05/12/2026 in tables: dmy or mdy [default: detected from the first rows]
+    /// Field order of dates like 05/12/2026 in tables: dmy or mdy [default: detected from the first
+    /// rows]
     #[arg(long, value_name = "ORDER", value_parser = order)]
     date_order: Option<DateOrder>,
 }
 
 impl Dates {
-    /// How to decode logs with such dates.
+    /// Returns the parser options for these date settings.
     pub fn options(&self) -> intake::Options {
         let mut options = intake::Options {
             utc_offset_seconds: self.timezone,

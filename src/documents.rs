@@ -1,5 +1,5 @@
-//! Rules and indicators that all nodes of a cluster got: changed in a folder that is laid out as a
-//! state folder, and given back.
+//! Editing of cluster-wide rules and indicators. The documents are checked out into a temporary
+//! directory laid out like a state directory, and any changes are uploaded afterwards.
 
 use admin::Cluster;
 use anyhow::{Context, Result};
@@ -11,21 +11,21 @@ use std::path::{Path, PathBuf};
 use tempfile::TempDir;
 use text::{plural, visible};
 
-/// Whose rules and indicators are meant.
+/// Selects local or cluster-wide rules and indicators.
 #[derive(Args)]
 pub struct Whose {
-    /// State folder of `detect`, or data folder of a node [default: $XDG_STATE_HOME/watchfire or
-    /// ~/.local/state/watchfire]
+    /// State directory of `detect`, or data directory of a node [default: $XDG_STATE_HOME/watchfire
+    /// or ~/.local/state/watchfire]
     #[arg(long = "state", value_name = "DIR")]
     pub folder: Option<PathBuf>,
-    /// Those that all nodes of a cluster use, given by the operator's configuration
+    /// Apply to all nodes of the cluster in this operator configuration
     #[arg(long, value_name = "FILE", conflicts_with = "folder")]
     pub cluster: Option<PathBuf>,
 }
 
 impl Whose {
-    /// Lets `act` read and change the state folder that is meant. What it changes of a cluster's
-    /// documents below `of` is given to all nodes.
+    /// Calls `edit` with the selected state directory. For a cluster, changes to documents under
+    /// `prefix` are then distributed to all nodes.
     pub fn with<T>(&self, of: &str, act: impl FnOnce(Option<PathBuf>) -> Result<T>) -> Result<T> {
         let Some(config) = &self.cluster else { return act(self.folder.clone()) };
         let runtime = crate::runtime()?;
@@ -37,10 +37,10 @@ impl Whose {
     }
 }
 
-/// Documents as they were taken, and a folder with them.
+/// A temporary working copy of a cluster's documents.
 struct Given {
     folder: TempDir,
-    /// Version and text by name.
+    /// The version and content of each document at checkout, by name.
     taken: BTreeMap<String, (u64, Vec<u8>)>,
 }
 
@@ -84,7 +84,7 @@ impl Given {
     }
 }
 
-/// All documents below `of` in a folder.
+/// Reads all documents under `prefix` in `dir`.
 fn texts(folder: &Path, of: &str) -> Result<BTreeMap<String, Vec<u8>>> {
     let mut all = BTreeMap::new();
     let mut folders = vec![folder.to_owned()];
@@ -101,7 +101,7 @@ fn texts(folder: &Path, of: &str) -> Result<BTreeMap<String, Vec<u8>>> {
     Ok(all)
 }
 
-/// Tells which nodes use them.
+/// Prints how many nodes use the current documents, and lists those that do not yet.
 async fn tell(cluster: &Cluster) -> Result<()> {
     let (nodes, missing) = cluster.used_by().await?;
     let using = nodes - missing.len();

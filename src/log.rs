@@ -1,4 +1,4 @@
-//! The log of a process: lines on standard error, each with its time in UTC.
+//! Process logging to standard error, with UTC timestamps.
 
 use clap::ValueEnum;
 use std::io::IsTerminal as _;
@@ -6,13 +6,13 @@ use tracing_subscriber::EnvFilter;
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Format {
-    /// Text for people
+    /// Human-readable text
     Text,
-    /// One JSON object a line, for programs
+    /// One JSON object per line
     Json,
 }
 
-/// Begins to log what `filter` lets through, or `RUST_LOG` where that is set.
+/// Initializes logging with `filter`, unless `RUST_LOG` overrides it.
 pub fn begin(filter: &str, format: Format) {
     let filter = EnvFilter::try_from_default_env().unwrap_or_else(|_| EnvFilter::new(filter));
     let lines = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);

@@ -1,6 +1,7 @@
-//! The `watchfire` command: parses arguments, calls the node, prints.
+//! The `watchfire` command-line tool.
 //!
-//! One file per subcommand; nothing is decided here.
+//! Each subcommand has its own module, which parses arguments, calls into the libraries and prints
+//! the result. Detection and cluster logic live in those libraries.
 
 use clap::{CommandFactory, Parser, Subcommand};
 #[cfg(feature = "simulate")]
@@ -23,30 +24,31 @@ mod paths;
 mod prompt;
 mod tui;
 
-/// Exit codes, beside 0: the run completed, findings or not.
+/// Nonzero exit codes. A run that completes exits with 0, even if it has findings.
 mod exit {
-    /// The run could not complete, or there was nothing to read.
+    /// The command failed, or there was no input.
     pub const FAILED: u8 = 1;
-    /// `--fail-on` was given and a finding is at least that severe.
+    /// `--fail-on` was given, and a finding has at least that severity.
     pub const FOUND: u8 = 3;
-    /// `simulate` was used wrongly: it has exit codes of its own, of which 2 means inconclusive.
+    /// Usage error in `simulate`, which reserves 2 for inconclusive results.
     pub const SIMULATE_USAGE: u8 = 3;
-    /// `explain --verify` did not get the stored bits again.
+    /// Verification failed: `explain --verify` could not reproduce the stored scores, or `audit
+    /// verify` found a broken hash chain.
     pub const NOT_VERIFIED: u8 = 4;
-    /// Interrupted before the inputs ended.
+    /// Interrupted before the end of the input.
     pub const INTERRUPTED: u8 = 130;
 }
 
-/// Reads security logs and reports which hosts and accounts behave like an attack, and why.
+/// Detects attacks in security logs and explains which hosts and accounts are involved.
 #[derive(Parser)]
 #[command(name = "watchfire", version, about, max_term_width = 100, after_help = AFTER)]
 struct Cli {
     #[command(subcommand)]
     command: Command,
-    /// Log more to standard error: -v the progress of training, -vv every actor.
+    /// Increase logging on standard error: -v for training progress, -vv for every actor
     #[arg(short, long, action = clap::ArgAction::Count, global = true)]
     verbose: u8,
-    /// Format of what is logged to standard error
+    /// Format of the log on standard error
     #[arg(long, value_enum, value_name = "FORMAT", default_value_t = log::Format::Text)]
     #[arg(global = true)]
     log_format: log::Format,
@@ -65,7 +67,7 @@ Examples:
 Exit codes: 0 completed, 1 failed, 2 wrong usage, 3 --fail-on met, 4 not verified,
   130 interrupted.";
 
-/// What `completions --help` ends with.
+/// Trailing help text of `completions`.
 const COMPLETIONS: &str = "\
 Examples:
   watchfire completions bash > ~/.local/share/bash-completion/completions/watchfire
@@ -83,77 +85,77 @@ enum Command {
     /// List, explain, test, add and turn off Sigma rules
     #[command(subcommand)]
     Rules(rules::Rules),
-    /// Hide findings that are known and need not be reported, for some time
+    /// Suppress known benign findings for a limited time
     #[command(subcommand)]
     Exceptions(exceptions::Exceptions),
-    /// Tell people and programs of findings: webhooks, chats, pagers, mail and SIEMs
+    /// Send findings to notification channels: webhooks, chat, pagers, email and SIEMs
     #[command(subcommand)]
     Notify(notify::Notify),
-    /// Keep lists of bad addresses, domains, URLs and files that events are searched for
+    /// Manage indicator lists of malicious addresses, domains, URLs and files
     #[command(subcommand)]
     Indicators(indicators::Indicators),
     /// Train a model bundle on known-good logs
     Train(train::Arguments),
     /// List and inspect model bundles
     Models(models::Arguments),
-    /// Forecast hourly counts of a table, or of threats and events
+    /// Forecast hourly counts from a table, or of findings and events
     Forecast(Box<forecast::Arguments>),
-    /// Generate logs with labelled attack campaigns, by seed
+    /// Generate reproducible logs with labelled attack campaigns
     Generate(generate::Arguments),
-    /// Measure the detectors of `detect` on labelled data
+    /// Evaluate the detectors on labelled data
     #[command(subcommand)]
     Evaluate(Box<evaluate::Evaluate>),
-    /// Run a test cluster on this machine, with nodes in several regions
+    /// Run a local test cluster with nodes in several regions
     Up(up::Arguments),
-    /// Run one node of a cluster
+    /// Run a cluster node
     Node(node::Arguments),
-    /// Join a cluster with a token, and run the new node
+    /// Join a cluster with a token and run the new node
     Join(join::Arguments),
     /// Send logs to a cluster, which acknowledges them once their verdicts are stored
     Send(send::Arguments),
-    /// Show the health of a cluster, and manage its members and flags
+    /// Show cluster health, and manage members and flags
     #[command(subcommand)]
     Cluster(cluster::Cluster),
-    /// List and triage the threats of a cluster
+    /// List and triage a cluster's findings
     #[command(subcommand)]
     Threats(Box<threats::Threats>),
-    /// Roll a model bundle out to a cluster in steps, and roll it back
+    /// Roll out a model bundle to a cluster in stages, or roll it back
     #[command(subcommand)]
     Bundle(bundle::Bundle),
-    /// Publish response playbooks in a cluster, and activate versions of them
+    /// Publish response playbooks to a cluster and activate their versions
     #[command(subcommand)]
     Playbook(playbook::Playbook),
-    /// Show and steer how a cluster learns from labels and from what changes
+    /// Show and control how a cluster learns from labels and drift
     #[command(subcommand)]
     Learning(learning::Learning),
-    /// Run playbooks for findings, answer what they ask, and undo what they did
+    /// Run playbooks for findings, approve their actions, and undo them
     #[command(subcommand)]
     Respond(Box<respond::Respond>),
-    /// Show the health of regions; drain, isolate and fail them over
+    /// Show region health; drain, isolate or fail over a region
     #[command(subcommand)]
     Region(region::Region),
-    /// List workloads with their owners, and move them
+    /// List workloads and their owners, and move workloads between nodes
     #[command(subcommand)]
     Workload(workload::Workload),
-    /// Show a cluster live in the terminal: what needs a person, threats, actors and nodes
+    /// Monitor a cluster in the terminal: alerts, findings, actors and nodes
     Console(tui::Arguments),
-    /// Show the actors within the nodes of a cluster, and how they do
+    /// Show each node's supervision tree and the status of its actors
     Actors(actors::Arguments),
-    /// Manage who may sign in to the HTTP API: people, links and keys of programs
+    /// Manage HTTP API access: users, sign-in links and API keys
     #[command(subcommand)]
     Access(access::Access),
-    /// Show what people and programs changed through the HTTP API, and check that it is all there
+    /// Show and verify the audit log
     Audit(audit::Arguments),
-    /// Manage the certificate authority of a cluster, and invite nodes
+    /// Manage a cluster's certificate authority and invite nodes
     #[command(subcommand)]
     Ca(ca::Ca),
-    /// Check, print and create configurations of nodes
+    /// Check, print and create node configurations
     #[command(subcommand)]
     Config(config::Config),
-    /// Save and restore the state of a stopped node
+    /// Back up and restore the state of a stopped node
     #[command(subcommand)]
     Backup(backup::Backup),
-    /// Measure throughput, latency and memory, end to end and by stage
+    /// Measure throughput, latency and memory, end to end and per stage
     Bench(bench::Arguments),
     /// Run chaos experiments: inject faults into a cluster and check its invariants
     #[cfg(feature = "simulate")]
@@ -162,10 +164,10 @@ enum Command {
     /// Print a shell completion script
     #[command(after_help = COMPLETIONS)]
     Completions {
-        /// The shell
+        /// Shell to generate completions for
         shell: clap_complete::Shell,
     },
-    /// Print the manual page (roff): `watchfire man | man -l -` shows it
+    /// Print the manual page as roff; view it with `watchfire man | man -l -`
     Man,
 }
 
@@ -225,7 +227,7 @@ fn main() -> ExitCode {
         Command::Man => manual(),
     };
     done.unwrap_or_else(|error| {
-        // A reader that went away (`watchfire … | head`) is no error.
+        // A closed pipe (`watchfire … | head`) is not an error.
         let pipe = error.downcast_ref::<std::io::Error>();
         if pipe.is_some_and(|e| e.kind() == std::io::ErrorKind::BrokenPipe) {
             return ExitCode::SUCCESS;
@@ -235,14 +237,15 @@ fn main() -> ExitCode {
     })
 }
 
-/// What is logged by default. openraft calls each try to reach a node that is down an error; status
-/// tells who is.
+/// Returns the default log filter. openraft is silenced because it logs an error for every attempt
+/// to reach a node that is down, which `cluster status` already reports.
 const fn filter(cli: &Cli) -> &'static str {
     match (&cli.command, cli.verbose) {
-        // What nodes complain of while they are broken on purpose is judged, not told.
+        // Nodes log errors when faults are injected on purpose. The experiment checks the outcome
+        // instead.
         #[cfg(feature = "simulate")]
         (Command::Simulate(_), 0) => "off",
-        // Nobody waits for what these say: what they warn of has to be in their log.
+        // These commands run unattended, so their warnings must reach the log.
         (Command::Node(_) | Command::Join(_) | Command::Ca(ca::Ca::Serve(_)), 0) => {
             "warn,audit=info,logs=info,learning=info,ractor=off,openraft=off"
         }
@@ -252,7 +255,7 @@ const fn filter(cli: &Cli) -> &'static str {
     }
 }
 
-/// An error with its causes; one that already says its cause does not say it twice.
+/// Formats an error with its causes, skipping any cause that the message already ends with.
 fn told(error: &anyhow::Error) -> String {
     let mut text = error.to_string();
     for cause in error.chain().skip(1).map(ToString::to_string) {
@@ -263,7 +266,7 @@ fn told(error: &anyhow::Error) -> String {
     text
 }
 
-/// One page: the command, then each subcommand.
+/// Prints a single manual page for the command and all its subcommands.
 fn manual() -> anyhow::Result<ExitCode> {
     let command = Cli::command();
     let mut out = std::io::stdout().lock();
@@ -275,7 +278,7 @@ fn manual() -> anyhow::Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A runtime for the node: as many threads as the machine has processors.
+/// Builds a Tokio runtime with one worker thread per CPU.
 fn runtime() -> std::io::Result<tokio::runtime::Runtime> {
     host::usage::allow_files();
     tokio::runtime::Builder::new_multi_thread().enable_all().build()

@@ -1,4 +1,4 @@
-//! Input files that several subcommands share: logs, rules, bundles, state.
+//! Loading of the inputs that several subcommands share: logs, rules, bundles and state.
 
 use crate::commands::rules::{Library, Shelf};
 use anyhow::{Context, Result, bail};
@@ -10,18 +10,19 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use unpacking::{Source, Unpacked};
 
-/// Places to read with their sizes, and what cannot be read with its reason.
+/// The readable inputs with their sizes, and the unreadable ones with the reason.
 pub type Found = (Vec<(Place, Option<u64>)>, Vec<(String, String)>);
 
-/// Name of the state file in its folder.
+/// Name of the state file within the state directory.
 const STATE_FILE: &str = "state.redb";
 
-/// Expands paths into places to read; unreadable ones are reported, not fatal.
+/// Expands paths into inputs. Unreadable paths are returned as problems rather than failing the
+/// call.
 pub fn logs(paths: &[PathBuf]) -> Found {
     found(walk(paths))
 }
 
-/// Expands what was named into logs to follow.
+/// Expands paths into logs to follow, skipping rotated files.
 pub fn followed(paths: &[PathBuf]) -> Result<Found> {
     if paths.iter().any(|path| path.as_os_str() == "-") {
         bail!("--follow reads files; omit it to read standard input to its end");
@@ -46,7 +47,7 @@ fn found(found: Walk) -> Found {
     (found.inputs.into_iter().map(|i| (i.place, i.size)).collect(), problems)
 }
 
-/// Why nothing of what was named can be read.
+/// Explains why none of `paths` yields a readable log.
 pub fn nothing(paths: &[PathBuf]) -> String {
     let found = walk(paths);
     let mut why = Vec::new();
@@ -66,9 +67,9 @@ pub fn nothing(paths: &[PathBuf]) -> String {
     }
 }
 
-/// The Sigma rules that are in use: those of files and folders, those that were added, and the
-/// shipped ones if `pack`. A rule that does not load, or can never fire, is
-/// reported on standard error, and the others are used. Hits of `indicators` stand beside theirs.
+/// Loads the active Sigma rules: those in `paths`, those added to `store` and, if `built_in` is
+/// set, the built-in rules. Rules that fail to load or can never fire are reported on standard
+/// error and do not affect the others. The returned set also matches `indicators`.
 pub fn rules(paths: &[PathBuf], pack: bool, shelf: Shelf, indicators: Set) -> Result<Arc<RuleSet>> {
     let library = Library::in_use(paths, pack, shelf)?;
     let unread = library.rules.unread();
@@ -85,7 +86,7 @@ pub fn rules(paths: &[PathBuf], pack: bool, shelf: Shelf, indicators: Set) -> Re
     Ok(Arc::new(library.rules.with_indicators(Arc::new(indicators))))
 }
 
-/// Reports what is wrong with rules.
+/// Prints rule loading problems to standard error.
 pub fn tell(problems: &[LoadProblem]) {
     for problem in problems.iter().take(10) {
         let what = if problem.loaded { "rule loaded partially" } else { "rule not loaded" };
@@ -96,7 +97,7 @@ pub fn tell(problems: &[LoadProblem]) {
     }
 }
 
-/// YAML files, and those in folders at any depth, with their text.
+/// Returns the name and text of each YAML file in `paths`, searching directories recursively.
 pub fn yaml(paths: &[PathBuf]) -> Result<Vec<(String, String)>> {
     let mut files = Vec::new();
     for path in paths {
@@ -119,7 +120,7 @@ fn collect(path: &Path, files: &mut Vec<(String, String)>) -> Result<()> {
     Ok(())
 }
 
-/// What lies in a folder, in the order of names.
+/// Returns the entries of a directory, sorted by name.
 pub fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
     let read = std::fs::read_dir(folder).with_context(|| folder.display().to_string())?;
     let mut entries: Vec<PathBuf> = read.filter_map(|e| e.ok().map(|e| e.path())).collect();
@@ -127,7 +128,7 @@ pub fn entries(folder: &Path) -> Result<Vec<PathBuf>> {
     Ok(entries)
 }
 
-/// The text of a file that a person wrote, also with a byte order mark or in UTF-16.
+/// Reads a text file, accepting a byte order mark and UTF-16.
 pub fn text(path: &Path) -> Result<String> {
     let read = || -> Result<String> {
         let source = Source::File(Box::new(std::fs::File::open(path)?));
@@ -137,7 +138,7 @@ pub fn text(path: &Path) -> Result<String> {
     read().with_context(|| path.display().to_string())
 }
 
-/// Reads and checks a bundle file.
+/// Reads and validates a bundle file.
 pub fn bundle(path: &Path) -> Result<Bundle> {
     let bytes = std::fs::read(path).with_context(|| path.display().to_string())?;
     Bundle::decode(&bytes).with_context(|| {
@@ -145,7 +146,7 @@ pub fn bundle(path: &Path) -> Result<Bundle> {
     })
 }
 
-/// The state file in the folder asked for, or in the usual one.
+/// Returns the path of the state file in `dir`, or in the default state directory.
 pub fn state(folder: Option<PathBuf>) -> PathBuf {
     host::paths::state_dir(folder).join(STATE_FILE)
 }

@@ -1,31 +1,31 @@
-//! Standard output and error, whose reader may go away at any time (`watchfire … | head`): what a
-//! command does and its exit code are the same then, only nothing more is written.
+//! Replacements for the standard print macros that tolerate a closed pipe (`watchfire … | head`).
+//! Further output is discarded, but the command's effects and exit code stay the same.
 
 use crate::exit;
 use std::fmt::Arguments;
 use std::io::{ErrorKind, Write as _};
 
-/// As [`std::println`], which panics when nobody reads.
+/// Like [`std::println`], but does not panic on a closed pipe.
 macro_rules! println {
     () => { $crate::print::write(format_args!("\n")) };
     ($($what:tt)*) => { $crate::print::write(format_args!("{}\n", format_args!($($what)*))) };
 }
 
-/// As [`std::print`], which panics when nobody reads.
+/// Like [`std::print`], but does not panic on a closed pipe.
 macro_rules! print {
     ($($what:tt)*) => { $crate::print::write(format_args!($($what)*)) };
 }
 
-/// As [`std::eprintln`], which panics when nobody reads.
+/// Like [`std::eprintln`], but does not panic on a closed pipe.
 macro_rules! eprintln {
     ($($what:tt)*) => {{
         use std::io::Write as _;
-        // Nobody could be told.
+        // There is nowhere left to report this error.
         let _ = writeln!(std::io::stderr().lock(), $($what)*);
     }};
 }
 
-/// Writes to standard output. That it cannot be written ends the process, unless its reader left.
+/// Writes to standard output. Any error other than a broken pipe exits the process.
 pub fn write(what: Arguments<'_>) {
     if let Err(error) = std::io::stdout().lock().write_fmt(what)
         && error.kind() != ErrorKind::BrokenPipe

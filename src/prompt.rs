@@ -1,4 +1,4 @@
-//! What operators' commands share: the cluster that they talk to, and their output.
+//! Options and output helpers shared by the operator commands.
 
 use admin::Cluster;
 use anyhow::Result;
@@ -10,7 +10,7 @@ use std::path::PathBuf;
 
 #[derive(Args)]
 pub struct Common {
-    /// Operator's configuration: addresses of some nodes, and a certificate
+    /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     #[arg(global = true)]
     pub cluster: PathBuf,
@@ -20,7 +20,7 @@ pub struct Common {
 }
 
 impl Common {
-    /// The cluster, for requests.
+    /// Creates a client for the configured cluster.
     pub fn open(&self) -> Result<Cluster> {
         Ok(Cluster::open(&self.cluster)?)
     }
@@ -28,13 +28,13 @@ impl Common {
 
 #[derive(Clone, Copy, PartialEq, Eq, ValueEnum)]
 pub enum Output {
-    /// Text for people
+    /// Human-readable text
     Text,
-    /// JSON for programs
+    /// Machine-readable JSON
     Json,
 }
 
-/// The output of a command that only reads files.
+/// Output options of a command that only reads files.
 #[derive(Args)]
 pub struct Printed {
     /// Output format
@@ -45,7 +45,7 @@ pub struct Printed {
 /// Options of a command that changes local files.
 #[derive(Args)]
 pub struct Local {
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     pub plan: bool,
     #[command(flatten)]
@@ -53,7 +53,8 @@ pub struct Local {
 }
 
 impl Local {
-    /// Prints what was done, or would be: a value for programs, with the plan, or words for people.
+    /// Prints the plan if `--plan` was given. Otherwise prints the result: `value` with the plan
+    /// added as `done` in JSON mode, or `text`.
     pub fn say(&self, plan: &str, mut value: Value, words: impl FnOnce() -> String) -> Result<()> {
         if self.plan {
             return say_one(self.printed.output, "plan", plan);
@@ -63,7 +64,8 @@ impl Local {
     }
 }
 
-/// How a summary looks on standard output, or beside it.
+/// Returns the summary style. Color is used only if `to_stdout` is set and standard output is a
+/// terminal.
 pub fn style(to_stdout: bool) -> Style {
     let terminal = to_stdout && std::io::stdout().is_terminal();
     let colour = terminal && std::env::var_os("NO_COLOR").is_none_or(|v| v.is_empty());
@@ -71,12 +73,13 @@ pub fn style(to_stdout: bool) -> Style {
     Style { colour, width }
 }
 
-/// Prints all of it at once; a reader that went away is an error that `main` knows.
+/// Writes `text` to standard output in one call. `main` treats the resulting broken pipe error as
+/// success.
 pub fn print(text: &str) -> Result<()> {
     Ok(std::io::stdout().lock().write_all(text.as_bytes())?)
 }
 
-/// Prints a value for programs, or words for people.
+/// Prints `value` or `text`, depending on the output format.
 pub fn say(output: Output, value: &Value, words: impl FnOnce() -> String) -> Result<()> {
     match output {
         Output::Json => print_json(value),
@@ -84,12 +87,12 @@ pub fn say(output: Output, value: &Value, words: impl FnOnce() -> String) -> Res
     }
 }
 
-/// Prints one text under its name, as `plan: ...` or `{ "plan": "..." }`.
+/// Prints one named string, as `plan: ...` or `{ "plan": "..." }`.
 pub fn say_one(output: Output, name: &str, text: &str) -> Result<()> {
     say(output, &json!({ name: text }), || format!("{name}: {text}"))
 }
 
-/// Prints it as JSON.
+/// Pretty-prints `value` as JSON.
 pub fn print_json(value: &Value) -> Result<()> {
     print(&(serde_json::to_string_pretty(value)? + "\n"))
 }

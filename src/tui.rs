@@ -1,4 +1,4 @@
-//! `watchfire console`: a cluster live in a terminal.
+//! `watchfire console`: a live terminal UI for a cluster.
 
 mod app;
 mod draw;
@@ -19,10 +19,9 @@ use std::process::ExitCode;
 use std::time::{Duration, Instant};
 use tape::{Recorder, Tape};
 
-/// Time between two looks for a key or for news.
+/// Interval at which the UI polls for key presses and updates.
 const TURN: Duration = Duration::from_millis(50);
 
-/// What the help ends with.
 const AFTER: &str = "\
 Keys:
   1 to 6, Tab    overview, threats, actors, cluster, models, audit log
@@ -41,22 +40,22 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Operator's configuration: addresses of some nodes, and a certificate
+    /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
-    /// Seconds between two looks at the cluster
+    /// Refresh interval in seconds
     #[arg(long, value_name = "SECONDS", default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=3_600))]
     every: u64,
-    /// Keep all that is seen in this file
+    /// Record all snapshots to this file
     #[arg(long, value_name = "FILE", conflicts_with = "replay")]
     record: Option<PathBuf>,
-    /// Show what was kept in this file
+    /// Replay a recording
     #[arg(long, value_name = "FILE")]
     replay: Option<PathBuf>,
 }
 
-/// Where what is shown comes from.
+/// The source of the snapshots.
 enum Source {
     Live(Box<Live>, Option<Recorder>),
     Tape(Tape),
@@ -104,7 +103,7 @@ fn show(terminal: &mut DefaultTerminal, source: &mut Source) -> Result<()> {
             }
             Source::Tape(tape) => tape.next().map(|seen| app.take(seen.clone())).is_some(),
         };
-        // Ages count on while nothing comes.
+        // Redraw every second even without updates, so that the displayed age advances.
         if news || drawn.is_none_or(|drawn| drawn.elapsed() > Duration::from_secs(1)) {
             terminal.draw(|frame| draw::draw(frame, &mut app))?;
             drawn = Some(Instant::now());

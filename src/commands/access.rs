@@ -1,4 +1,4 @@
-//! `watchfire access`: who may sign in to the API of a cluster.
+//! `watchfire access`: manages the users, sign-in links and API keys of a cluster.
 
 use crate::prompt::{Common, say};
 use admin::Kind;
@@ -14,7 +14,6 @@ use std::process::ExitCode;
 use text::{time, visible};
 use threat::Text;
 
-/// What the help ends with.
 const AFTER: &str = "\
 People sign in to the API with a link that counts once, and then with the password that they set.
 Programs send a key. All nodes of the cluster know both. A role says what somebody may change:
@@ -33,31 +32,31 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Access {
-    /// Make a link that signs a person in once
+    /// Create a single-use sign-in link for a user
     Invite(Invite),
-    /// Make a key for a program
+    /// Create an API key
     Key(Key),
-    /// List people, keys and open links
+    /// List users, API keys and unused links
     List(Common),
-    /// End a key or a link
+    /// Revoke an API key or a link
     Revoke(Revoke),
-    /// Keep a person out: their sessions count no more
+    /// Disable a user and invalidate their sessions
     Lock(Person),
-    /// Let a person in again
+    /// Re-enable a disabled user
     Unlock(Person),
 }
 
 #[derive(Args)]
 pub struct Invite {
-    /// Name of the person
+    /// User name
     name: String,
-    /// Role of a new person; the role of one who is known stays
+    /// Role for a new user; an existing user keeps their role
     #[arg(long, default_value_t = Role::Viewer)]
     role: Role,
-    /// Region in which a new person may change something; without, all (repeatable)
+    /// Limit a new user's write access to this region; repeatable [default: all regions]
     #[arg(long = "region", value_name = "REGION")]
     regions: Vec<String>,
-    /// Address of the API that the link begins with [default: that of a node on this machine]
+    /// Base URL of the API to use in the link [default: that of a node on this machine]
     #[arg(long, value_name = "URL")]
     url: Option<String>,
     #[command(flatten)]
@@ -66,15 +65,15 @@ pub struct Invite {
 
 #[derive(Args)]
 pub struct Key {
-    /// Name of the program
+    /// Name of the client that will use the key
     name: String,
-    /// What it may do
+    /// Role of the key
     #[arg(long, default_value_t = Role::Viewer)]
     role: Role,
-    /// Region in which it may change something; without, all (repeatable)
+    /// Limit the key's write access to this region; repeatable [default: all regions]
     #[arg(long = "region", value_name = "REGION")]
     regions: Vec<String>,
-    /// Days for which it holds
+    /// Days until the key expires
     #[arg(long, default_value_t = 90, value_parser = clap::value_parser!(u16).range(1..=3650))]
     days: u16,
     #[command(flatten)]
@@ -83,7 +82,7 @@ pub struct Key {
 
 #[derive(Args)]
 pub struct Revoke {
-    /// Id of the key or link, or its first digits
+    /// ID of the key or link, or a prefix of it
     id: String,
     #[command(flatten)]
     common: Common,
@@ -91,7 +90,7 @@ pub struct Revoke {
 
 #[derive(Args)]
 pub struct Person {
-    /// Name of the person
+    /// User name
     name: String,
     #[command(flatten)]
     common: Common,
@@ -131,7 +130,7 @@ async fn invite(it: &Invite) -> Result<()> {
     })
 }
 
-/// Where the API of a node of this machine listens unless its configuration says otherwise.
+/// Returns the default API URL of a node on this machine.
 pub fn local(node: &str) -> String {
     let address = Settings::default().address(node).ok().flatten();
     address.map_or_else(String::new, |address| format!("http://{address}"))
@@ -208,7 +207,7 @@ async fn list(common: &Common) -> Result<()> {
     })
 }
 
-/// The regions that somebody is limited to, in words.
+/// Formats a region restriction as a suffix, which is empty if there is no restriction.
 fn within(regions: &BTreeSet<Text>) -> String {
     let all = regions.iter().map(|region| &**region).collect::<Vec<_>>().join(", ");
     if all.is_empty() { all } else { format!(" in {all}") }

@@ -1,4 +1,4 @@
-//! `watchfire audit`: what people and programs changed through the API of a cluster.
+//! `watchfire audit`: shows and verifies a cluster's audit log.
 
 use crate::exit;
 use crate::prompt::{Common, print_json, say};
@@ -11,7 +11,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use text::visible;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Each change that somebody makes through the API is noted before it is made: who, what and with which
 content; what operators change with certificates, once it is done. Each entry has a hash of itself
@@ -31,7 +30,7 @@ Exit codes: 0 done, 1 failed, 4 not verified.";
 pub struct Arguments {
     #[command(subcommand)]
     what: Option<What>,
-    /// Only entries after this number
+    /// Show only entries after this sequence number
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     after: u64,
     #[command(flatten)]
@@ -40,13 +39,13 @@ pub struct Arguments {
 
 #[derive(Subcommand)]
 enum What {
-    /// Check that no entry was changed or left out
+    /// Verify that no entry was modified or removed
     Verify(Verify),
 }
 
 #[derive(Args)]
 struct Verify {
-    /// Check this file of a node, too
+    /// Also verify this audit file from a node
     #[arg(long, value_name = "FILE")]
     file: Option<PathBuf>,
     #[command(flatten)]

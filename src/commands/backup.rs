@@ -1,4 +1,4 @@
-//! `watchfire backup`: saves and restores the folder of a node that does not run.
+//! `watchfire backup`: backs up and restores the data directory of a stopped node.
 
 use crate::prompt::{Printed, say};
 use admin::adapters::backup::{self, About};
@@ -8,7 +8,6 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 A cluster keeps what it knows on several nodes, and a node that lost its disk joins anew. A backup
 is for the day on which too many are lost at once, and for clusters of one node.
@@ -23,19 +22,19 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Backup {
-    /// Copy the state of a stopped node to a new folder
+    /// Copy the state of a stopped node to a new directory
     Create {
         #[command(flatten)]
         node: Node,
-        /// New folder for the backup
+        /// Directory to create for the backup
         #[arg(long, value_name = "DIR")]
         to: PathBuf,
     },
-    /// Check a backup and put it in the place of a node's state
+    /// Verify a backup and restore it as a node's state
     Restore {
         #[command(flatten)]
         node: Node,
-        /// Folder of the backup
+        /// Directory that contains the backup
         #[arg(long, value_name = "DIR")]
         from: PathBuf,
     },
@@ -43,7 +42,7 @@ pub enum Backup {
 
 #[derive(Args)]
 pub struct Node {
-    /// The node's configuration, which names the folder of its state
+    /// Node configuration, which specifies the data directory
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
     #[command(flatten)]

@@ -1,4 +1,5 @@
-//! `watchfire bench`: throughput, latency and memory on this machine, end to end and by stage.
+//! `watchfire bench`: measures throughput, latency and memory on this machine, end to end and per
+//! stage.
 
 mod jobs;
 
@@ -14,42 +15,42 @@ use std::time::Duration;
 
 #[derive(Args)]
 pub struct Arguments {
-    /// Connections to generate and judge
+    /// Number of connections to generate and score
     #[arg(long, default_value_t = 1_000_000)]
     events: usize,
-    /// Different source hosts among them
+    /// Number of distinct source hosts
     #[arg(long, default_value_t = 100_000)]
     entities: usize,
-    /// Hosts that cause most of the traffic
+    /// Number of hosts that cause most of the traffic
     #[arg(long, default_value_t = 10_000)]
     hot: usize,
-    /// Shards [default: one for each processor]
+    /// Number of detection shards [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     shards: usize,
-    /// Rate at which latency is measured, in events a second [default: half of the measured
-    /// throughput]
+    /// Events per second at which latency is measured [default: half the measured throughput]
     #[arg(long)]
     rate: Option<f64>,
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// Run a soak test instead: for so many minutes, feed more than can be judged, with malformed
-    /// records. Fails unless all records are counted, back-pressure works and memory stays flat
+    /// Run a soak test instead: overload the pipeline for this many minutes, with some malformed
+    /// records. Fails unless every record is counted, backpressure applies and memory stays flat
     #[arg(long, value_name = "MINUTES", value_parser = minutes)]
     soak: Option<Duration>,
-    /// Measure what users do instead, as whole processes: a first file of mixed logs, the same with
-    /// a trained bundle, and sending to three nodes
+    /// Time complete user jobs instead: detection on mixed logs without and with a trained bundle,
+    /// and sending logs to three nodes
     #[arg(long, conflicts_with_all = ["soak", "events", "entities", "hot", "shards", "rate"])]
     jobs: bool,
-    /// With --jobs: another watchfire, such as the last release, to take turns with
+    /// With --jobs: another watchfire binary, such as the last release, to compare in alternating
+    /// runs
     #[arg(long, value_name = "PROGRAM", requires = "jobs")]
     beside: Option<PathBuf>,
-    /// With --jobs: how often each is run
+    /// With --jobs: number of runs of each job
     #[arg(long, default_value = "3", requires = "jobs")]
     rounds: NonZeroU16,
-    /// With --jobs: hours of the mixed logs; 10 give the README's sample
+    /// With --jobs: hours of mixed logs to generate; 10 matches the README's sample
     #[arg(long, default_value_t = 10.0, requires = "jobs")]
     hours: f64,
-    /// With --jobs: also count the instructions of `detect`, by valgrind; takes minutes
+    /// With --jobs: also count the instructions of `detect` with valgrind; takes minutes
     #[arg(long, requires = "jobs")]
     instructions: bool,
 }
@@ -84,7 +85,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Time between two lines of progress.
+/// Interval between progress lines.
 const TELL_EVERY: Duration = Duration::from_secs(30);
 
 fn overload(arguments: &Arguments, lasts: Duration) -> Result<ExitCode> {

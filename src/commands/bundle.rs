@@ -1,4 +1,4 @@
-//! `watchfire bundle`: rolls a bundle of models out to the nodes of a cluster.
+//! `watchfire bundle`: rolls out a model bundle to the nodes of a cluster.
 
 mod compare;
 
@@ -14,7 +14,6 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 `watchfire train` makes a bundle. The cluster agrees on each step of its rollout:
   register   a node tests it; all nodes fetch it by its hash and test it, too
@@ -37,33 +36,33 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Bundle {
-    /// Upload a bundle to the cluster; every node tests it
+    /// Upload a bundle to the cluster; every node validates it
     Register(Register),
-    /// Judge a sample of events with a bundle on all nodes, without effect
+    /// Score a sample of events with a bundle on all nodes, without affecting verdicts
     Shadow(Step),
     /// Use a bundle in one region
     Canary(Canary),
     /// Use a bundle in all regions
     Activate(Step),
-    /// Return to the former bundle, or to the models that nodes learned themselves
+    /// Return to the previous bundle, or to the nodes' self-trained models
     Rollback(Step),
-    /// Delete a bundle that is not in use, to make room for others
+    /// Delete an unused bundle to make room for others
     Retire(Retire),
-    /// List bundles with stage and evidence, and the bundle that each node uses
+    /// List bundles with their stage and evidence, and the bundle that each node uses
     List(Common),
-    /// Judge the same logs with two bundles, and show the incidents side by side
+    /// Analyze the same logs with two bundles and compare the incidents
     Compare(compare::Compare),
 }
 
 #[derive(Args)]
 pub struct Register {
-    /// The bundle
+    /// Bundle file
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Continue to shadow, canary and activation automatically, as far as the evidence allows
+    /// Advance through shadow, canary and activation automatically, as far as the evidence allows
     #[arg(long)]
     auto: bool,
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
@@ -72,12 +71,12 @@ pub struct Register {
 
 #[derive(Args)]
 pub struct Step {
-    /// Version of the bundle, as `list` shows it
+    /// Bundle version, as shown by `list`
     version: u64,
-    /// Reason, kept with the step
+    /// Reason to record for this step
     #[arg(long, value_name = "TEXT", default_value = "by an operator")]
     why: String,
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
@@ -86,7 +85,7 @@ pub struct Step {
 
 #[derive(Args)]
 pub struct Retire {
-    /// Version of the bundle, as `list` shows it
+    /// Bundle version, as shown by `list`
     version: u64,
     #[command(flatten)]
     common: Common,
@@ -175,7 +174,7 @@ async fn step(it: &Step, step: BundleStep) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// What can be done with a bundle where it is.
+/// Suggests the next step for a bundle in the given stage.
 fn hint(stage: &str) -> &'static str {
     match stage {
         "registered" => "\nnext: `watchfire bundle shadow`",
@@ -186,7 +185,7 @@ fn hint(stage: &str) -> &'static str {
     }
 }
 
-/// The bundle that a node uses, and whether it lags behind the one that it should use.
+/// Describes the bundle that a node uses, and whether the node lags behind its assigned bundle.
 fn state(said: &Standing) -> String {
     let uses = match said.uses {
         Some(version) => format!("uses bundle {version}"),

@@ -1,4 +1,5 @@
-//! `watchfire ca`: a cluster's own certificate authority (CA), kept in a folder.
+//! `watchfire ca`: manages a cluster's private certificate authority (CA), which is stored in a
+//! directory.
 
 use crate::prompt::Local;
 use admin::adapters::cluster_files::write_made;
@@ -15,7 +16,6 @@ use std::time::Duration;
 mod invite;
 mod serve;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Whoever has ca.key can add nodes to the cluster: keep this folder on one machine that is not a node.
 Add nodes with `ca invite`, or copy ca.pem, the node's certificate and its key to each node.
@@ -31,9 +31,9 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Ca {
-    /// Create the certificate authority of a new cluster
+    /// Create the certificate authority for a new cluster
     Init {
-        /// The cluster's name: lower-case letters, digits and hyphens
+        /// Cluster name: lowercase letters, digits and hyphens
         cluster: String,
         #[command(flatten)]
         folder: Folder,
@@ -42,9 +42,9 @@ pub enum Ca {
     },
     /// Issue a certificate and key for a node or an operator
     Issue(Issue),
-    /// Invite one new node with a single-use token for `watchfire join`
+    /// Invite a new node with a single-use token for `watchfire join`
     Invite(Box<invite::Arguments>),
-    /// Renew the certificates of nodes that ask for it, until this is stopped
+    /// Serve certificate renewal requests from nodes until stopped
     Serve(serve::Arguments),
     /// Replace the certificate authority in two steps, without downtime
     #[command(after_help = ROTATE)]
@@ -65,25 +65,25 @@ const ROTATE: &str = "\
 2. Issue a new certificate for each node, copy it there and send SIGHUP.
 3. `watchfire ca rotate --finish` leaves only the new authority in ca.pem. Copy it, send SIGHUP.";
 
-/// What to do when its files are not there.
+/// Hint for errors about missing CA files.
 const NO_AUTHORITY: &str =
     "not the folder of a certificate authority? `watchfire ca init` creates one";
 
 #[derive(Args)]
 pub struct Folder {
-    /// Folder of the authority
+    /// Directory of the certificate authority
     #[arg(long = "folder", value_name = "DIR", default_value = "ca")]
     path: PathBuf,
 }
 
 #[derive(Args)]
 pub struct Issue {
-    /// Name of the node or operator: lower-case letters, digits and hyphens
+    /// Name of the node or operator: lowercase letters, digits and hyphens
     name: String,
     /// Region of the node
     #[arg(long, required_unless_present = "operator", conflicts_with = "operator")]
     region: Option<String>,
-    /// Issue an operator's certificate instead of a node's
+    /// Issue an operator certificate instead of a node certificate
     #[arg(long)]
     operator: bool,
     /// The operator's role: viewer, auditor, analyst, responder, detection-engineer, ml-engineer,
@@ -117,7 +117,7 @@ fn shown(folder: &Path, file: &str) -> String {
 
 fn run_init(folder: &Path, cluster: &str, local: &Local) -> Result<()> {
     free(folder)?;
-    // A plan reports an invalid name, too.
+    // Validate the name even with `--plan`.
     Identity::operator(cluster, "operator")?;
     if !local.plan {
         init(folder, cluster)?;
@@ -145,7 +145,7 @@ fn run_issue(it: &Issue) -> Result<()> {
     it.local.say(&plan, value, || said)
 }
 
-/// Refuses a folder that has an authority.
+/// Fails if `dir` already contains a CA.
 fn free(folder: &Path) -> Result<()> {
     if folder.join("ca.key").exists() || folder.join("ca.pem").exists() {
         bail!("{} already has a certificate authority", folder.display());
@@ -153,7 +153,7 @@ fn free(folder: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Creates the certificate authority of a cluster in a folder that has none.
+/// Creates a cluster's CA in a directory that does not have one yet.
 pub fn init(folder: &Path, cluster: &str) -> Result<()> {
     free(folder)?;
     let (certificate, key) = (folder.join("ca.pem"), folder.join("ca.key"));
@@ -162,14 +162,15 @@ pub fn init(folder: &Path, cluster: &str) -> Result<()> {
     Ok(write(&folder.join("cluster"), cluster.as_bytes(), false)?)
 }
 
-/// Issues a certificate by the authority in a folder: for a node of this region, or an operator.
+/// Issues a certificate from the CA in `dir`: for a node if `region` is given, otherwise for an
+/// operator.
 pub fn issue(folder: &Path, name: &str, region: Option<&str>, life: Duration) -> Result<Identity> {
     let (identity, key) = identity(folder, name, region, Role::Admin)?;
     sign(folder, name, &identity, &key, life)?;
     Ok(identity)
 }
 
-/// Whom a certificate of this name is for, and the authority's key.
+/// Returns the identity to certify for `name`, and the CA's private key.
 fn identity(
     folder: &Path,
     name: &str,
@@ -194,7 +195,7 @@ fn sign(folder: &Path, name: &str, to: &Identity, key: &str, life: Duration) -> 
     Ok(write_made(&path("pem"), &path("key"), &made)?)
 }
 
-/// Ends a certificate in a PEM file.
+/// The end marker of a PEM certificate.
 const END: &str = "-----END CERTIFICATE-----";
 
 fn rotate(folder: &Path, finish: bool, local: &Local) -> Result<()> {
@@ -206,7 +207,7 @@ fn rotate(folder: &Path, finish: bool, local: &Local) -> Result<()> {
         if count < 2 {
             bail!("{file} has one authority: no rotation is in progress");
         }
-        // The newest is first.
+        // The newest certificate comes first.
         let end = believed.find(END).map_or(0, |at| at + END.len());
         if !local.plan {
             write(&path, format!("{}\n", &believed[..end]).as_bytes(), false)?;
@@ -223,7 +224,8 @@ fn rotate(folder: &Path, finish: bool, local: &Local) -> Result<()> {
     let cluster = read(&folder.join("cluster"))?;
     if !local.plan {
         let made = authority::found(cluster.trim(), now())?;
-        // Trusted first: after a crash in between the old key still signs.
+        // Write the trust bundle first, so that the old key can still sign after a crash between
+        // the two writes.
         write(&path, format!("{}{believed}", made.certificate).as_bytes(), false)?;
         write(&folder.join("ca.key"), made.key.as_bytes(), true)?;
     }

@@ -1,4 +1,4 @@
-//! `watchfire cluster`: health, members and flags of a cluster.
+//! `watchfire cluster`: shows a cluster's health and manages its members and flags.
 
 use crate::prompt::{Common, Output, print_json, say, say_one};
 use admin::actor_admin::message::HealthView;
@@ -12,7 +12,6 @@ use std::process::ExitCode;
 
 mod bar;
 
-/// What the help ends with.
 const AFTER: &str = "\
 The file of --cluster has the addresses of some nodes and the operator's certificate; `watchfire up`
 writes one:
@@ -27,25 +26,25 @@ Exit codes: 0 done, 1 failed, or a node is unreachable or unhealthy.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Cluster {
-    /// Show the health of each member: serving, durable, role, log position, release and warnings
+    /// Show each member's health: serving, durability, role, log position, release and warnings
     Status(Common),
     /// List the members of the cluster
     Members(Common),
-    /// Make a member a voter
+    /// Promote a learner to a voter
     Promote(Change),
-    /// Make a voter a learner: it follows the control log without a vote
+    /// Demote a voter to a learner, which replicates the control log but does not vote
     Demote(Change),
-    /// Remove a member for good, after its workloads have moved to others
+    /// Remove a member permanently, after its workloads have moved to other nodes
     Remove(Remove),
-    /// Bar a name, so that no node accepts its certificates, or list the barred names
+    /// Add a name to the certificate deny list, or show the list
     #[command(after_help = bar::AFTER)]
     Bar(bar::Bar),
-    /// Restore access for a barred name
+    /// Remove a name from the certificate deny list
     Unbar(bar::Unbar),
-    /// Show, set or clear the flags that all nodes agree on
+    /// Show, set or clear cluster-wide flags
     #[command(after_help = FLAGS)]
     Flag(Flag),
-    /// Make a member snapshot its control log now, and compact it
+    /// Make a member snapshot and compact its control log now
     Snapshot(Change),
 }
 
@@ -62,13 +61,13 @@ Examples:
 pub struct Flag {
     /// Name of the flag [default: show all]
     name: Option<String>,
-    /// New value; without one the flag is shown
+    /// New value; omit it to show the flag
     #[arg(conflicts_with = "unset")]
     value: Option<String>,
     /// Clear the flag
     #[arg(long, requires = "name")]
     unset: bool,
-    /// Read from any node, even without a majority; the answer may be old
+    /// Read from any node, even without a quorum; the result may be stale
     #[arg(long)]
     local: bool,
     #[command(flatten)]
@@ -79,7 +78,7 @@ pub struct Flag {
 pub struct Remove {
     #[command(flatten)]
     change: Change,
-    /// Bar its name first, so that its key is useless at once; `cluster unbar NAME` undoes it
+    /// Deny its certificate first, with immediate effect; undo with `cluster unbar NAME`
     #[arg(long)]
     bar: bool,
 }
@@ -88,7 +87,7 @@ pub struct Remove {
 pub struct Change {
     /// Name of the member
     name: String,
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
@@ -145,7 +144,7 @@ async fn status(common: &Common) -> Result<ExitCode> {
     Ok(if all { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
-/// Prints a line for each member.
+/// Prints one line per member.
 pub fn print(answers: &Answers<NodeStatus>) {
     let light = |on: bool| if on { "yes" } else { "NO" };
     println!(
@@ -204,7 +203,7 @@ const fn days(seconds: u64) -> u64 {
     seconds / (24 * 3_600)
 }
 
-/// Prints a line for each member that says how long its certificate is valid, and its warnings.
+/// Prints each member's remaining certificate validity and its warnings.
 fn print_health<'a>(
     names: impl Iterator<Item = &'a String>,
     health: &BTreeMap<String, HealthView>,
@@ -262,7 +261,7 @@ async fn snapshot(it: &Change) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Says what became of a change.
+/// Prints the outcome of a change.
 fn show_outcome(common: &Common, outcome: Outcome) -> Result<ExitCode> {
     let text = match outcome {
         Outcome::Applied => "done",
@@ -286,7 +285,7 @@ async fn flag(it: &Flag) -> Result<ExitCode> {
     } else {
         flags.iter().for_each(|(name, value)| println!("{name} = {value}"));
     }
-    // A flag that is not set fails, as in a shell.
+    // An unset flag gives a failure exit code, as is usual in shells.
     let missing = it.name.is_some() && flags.is_empty();
     Ok(if missing { ExitCode::from(crate::exit::FAILED) } else { ExitCode::SUCCESS })
 }

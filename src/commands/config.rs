@@ -1,4 +1,4 @@
-//! `watchfire config`: configurations of nodes.
+//! `watchfire config`: checks, prints and creates node configurations.
 
 mod check;
 
@@ -12,25 +12,24 @@ use serde_json::json;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Examples:
   watchfire config template 3-region --out etc    three nodes in three regions, to be edited
   watchfire config check etc/eu-1.toml            what keeps the node from starting, and what to do
   watchfire config print etc/eu-1.toml            the effective configuration, with all defaults";
 
-/// The name in the certificate of whoever makes the cluster.
+/// The operator name in the certificate of the cluster's creator.
 const OPERATOR: &str = "me";
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Config {
-    /// Check a configuration, its certificates and its data folder
+    /// Check a configuration, its certificates and its data directory
     #[command(after_help = CHECK)]
     Check(File),
-    /// Print a configuration with all defaults
+    /// Print a configuration with all defaults filled in
     Print(File),
-    /// Create the configurations of a new cluster and of its operator, to be edited
+    /// Create editable configurations for a new cluster and its operator
     Template(New),
 }
 
@@ -44,13 +43,13 @@ Exit codes: 0 the node can start, 1 it cannot.";
 pub struct New {
     /// Number of regions
     regions: Regions,
-    /// Folder to write to
+    /// Output directory
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
-    /// The cluster's name
+    /// Cluster name
     #[arg(long, default_value = "watchfire")]
     cluster: String,
-    /// Folder on each node for its state, such as /var/lib/watchfire [default: that of its
+    /// Data directory on each node, such as /var/lib/watchfire [default: the directory of its
     /// configuration]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
@@ -60,13 +59,13 @@ pub struct New {
 
 #[derive(Args)]
 pub struct File {
-    /// The file
+    /// Configuration file
     file: PathBuf,
     #[command(flatten)]
     printed: Printed,
 }
 
-/// How many regions a template has.
+/// The region layout of a template.
 #[derive(Clone, Copy, ValueEnum)]
 pub enum Regions {
     /// Three nodes in one datacenter: survives the loss of a node
@@ -81,7 +80,7 @@ pub enum Regions {
 }
 
 impl Regions {
-    /// Region and name of each node; all of them vote.
+    /// Returns the region and name of each node. All nodes are voters.
     const fn nodes(self) -> &'static [(&'static str, &'static str)] {
         match self {
             Self::One => &[("eu", "eu-1"), ("eu", "eu-2"), ("eu", "eu-3")],
@@ -155,7 +154,7 @@ fn template(new: &New) -> Result<()> {
     new.local.say(&plan, json!({ "files": files }), || files.join("\n") + &next(new))
 }
 
-/// What to type next.
+/// Returns the instructions for setting up the new cluster.
 fn next(new: &New) -> String {
     let (cluster, folder, nodes) = (&new.cluster, new.out.display(), new.regions.nodes());
     let mut text = format!(

@@ -1,4 +1,4 @@
-//! `watchfire detect`: from logs to explained verdicts.
+//! `watchfire detect`: analyzes logs and reports findings with explanations.
 
 use crate::commands::rules::Shelf;
 use crate::dates::Dates;
@@ -25,10 +25,9 @@ use std::time::Duration;
 use threat::Severity;
 use tokio::sync::watch;
 
-/// How often the progress line is updated.
+/// Refresh interval of the progress bar.
 const PROGRESS_EVERY: Duration = Duration::from_millis(100);
 
-/// What `detect --help` ends with.
 const AFTER: &str = "\
 Reads Zeek (TSV and JSON), Suricata EVE, syslog with sshd, sudo and su, Windows events, OCSF, JSON
 lines and CSV, also mixed. Malformed records are set aside, counted and reported. Sigma rules apply
@@ -45,38 +44,38 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Files or folders to read, compressed or not; `-` is standard input. Formats are detected by
-    /// content
+    /// Files or directories to read, optionally compressed; `-` is standard input. The format is
+    /// detected from the content
     #[arg(required_unless_present = "listen", value_name = "PATH")]
     paths: Vec<PathBuf>,
-    /// Receive syslog over UDP at this address, one record a datagram; implies --follow. Under
-    /// overload records are shed and counted, the less urgent first
+    /// Receive syslog over UDP at this address, one record per datagram; implies --follow. Under
+    /// overload, records are shed and counted, lowest priority first
     #[arg(long, value_name = "ADDRESS:PORT")]
     listen: Vec<SocketAddr>,
-    /// Keep reading as files grow and are rotated. After a stop or crash, the next run continues
-    /// where this one stopped. Files that were rotated before the first run are not read
+    /// Keep reading as files grow and rotate. After a stop or crash, the next run resumes where
+    /// this one ended. Files rotated before the first run are not read
     #[arg(long)]
     follow: bool,
-    /// Learn from these known-good logs first: files or folders
+    /// Train on these known-good files or directories first
     #[arg(long, value_name = "PATH", conflicts_with = "model")]
     baseline: Vec<PathBuf>,
-    /// Use this model bundle (see `watchfire train`) instead of learning
+    /// Use this model bundle (see `watchfire train`) instead of training
     #[arg(long, value_name = "FILE")]
     model: Option<PathBuf>,
-    /// Additional Sigma rules and correlations: .yml files or folders of them
+    /// Additional Sigma rules and correlations: .yml files or directories
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
-    /// Search for these addresses, domains, URLs and files, too: text, CSV, STIX or MISP (see
-    /// `watchfire indicators`)
+    /// Also match these indicators (addresses, domains, URLs and files): text, CSV, STIX or MISP
+    /// (see `watchfire indicators`)
     #[arg(long, value_name = "PATH")]
     indicators: Vec<PathBuf>,
-    /// Disable the rules that come with the program
+    /// Disable the built-in rules
     #[arg(long)]
     no_shipped_rules: bool,
-    /// Accepted rate of false positives of the models: N/day, N/million (events) or N%
+    /// False positive budget of the models: N/day, N/million (events) or N%
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// Write findings as OCSF 1.8 Detection Findings, one JSON object a line; `-` is standard
+    /// Write findings as OCSF 1.8 Detection Findings, one JSON object per line; `-` is standard
     /// output
     #[arg(long, value_name = "FILE")]
     output: Option<PathBuf>,
@@ -89,27 +88,27 @@ pub struct Arguments {
     /// Exit with code 3 when an incident is at least this severe: low, medium, high or critical
     #[arg(long, value_name = "SEVERITY", value_parser = severity)]
     fail_on: Option<Severity>,
-    /// State folder, with read positions, findings for `explain` and models [default:
-    /// $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    /// State directory for read positions, findings and models [default: $XDG_STATE_HOME/watchfire
+    /// or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// When the logs are read, answer the HTTP API on the findings until Ctrl-C: on this machine,
-    /// at port 8300 unless told otherwise
+    /// After reading the logs, serve the findings over the HTTP API until Ctrl-C. Loopback only;
+    /// the default port is 8300
     #[arg(long, value_name = "ADDRESS:PORT", num_args = 0..=1, conflicts_with = "no_state")]
     #[arg(default_missing_value = "127.0.0.1:8300", value_parser = own_address)]
     serve: Option<SocketAddr>,
-    /// Keep no state: `explain` cannot explain these findings, and --follow cannot resume
+    /// Do not save state: `explain` cannot explain these findings, and --follow cannot resume
     #[arg(long, conflicts_with = "state")]
     no_state: bool,
     #[command(flatten)]
     dates: Dates,
-    /// Shards of entities, each with its own threads [default: one for each processor]
+    /// Number of detection shards, each with its own threads [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     shards: usize,
-    /// Seed of training: the same data and seed give the same models
+    /// Training seed: the same data and seed give the same models
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// Show no progress line
+    /// Hide the progress bar
     #[arg(long, short)]
     quiet: bool,
 }
@@ -119,7 +118,7 @@ pub fn severity(text: &str) -> Result<Severity, String> {
         .ok_or_else(|| "one of informational, low, medium, high, critical".to_owned())
 }
 
-/// An address of this machine: others are answered by nodes, which speak TLS.
+/// Parses a loopback address. Remote clients must use a node, which supports TLS.
 fn own_address(text: &str) -> Result<SocketAddr, String> {
     let address: Option<SocketAddr> = text.parse().ok();
     let own = address.filter(|address| address.ip().is_loopback());
@@ -139,7 +138,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
         bail!("nothing to read: {}", paths::nothing(&arguments.paths));
     }
     if let Some(path) = &arguments.report {
-        // A page that cannot be written is reported before the work, not after it.
+        // Fail before doing the work if the report cannot be written.
         let opened = std::fs::OpenOptions::new().create(true).append(true).open(path);
         opened.map_err(|e| anyhow::anyhow!("{}: {e}", path.display()))?;
     }
@@ -173,7 +172,7 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
     let bar = shown.then(|| progress_bar(total.filter(|_| !follow)));
     let runtime = runtime()?;
     let watched = runtime.block_on(watched(request, bar));
-    // A read of a pipe that nobody writes to cannot be called off: its thread is left behind.
+    // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
     let (report, interrupted) = watched?;
     let finished = finish(&arguments, report, interrupted && !follow)?;
@@ -183,9 +182,9 @@ pub fn run(arguments: Arguments) -> Result<ExitCode> {
     Ok(finished)
 }
 
-/// Answers the API on what a state has until a signal asks to stop.
+/// Serves the API for a state file until a stop signal arrives.
 fn serve(state: &Path, address: SocketAddr) -> Result<()> {
-    // What another program has is told, and not waited for.
+    // Fail immediately if the address is in use, instead of waiting for it.
     drop(TcpListener::bind(address).with_context(|| format!("--serve: {address}"))?);
     let api = Arc::new(Api::alone(Findings::in_state(state)?, address).with_frontend(Console::new));
     runtime()?.block_on(async {
@@ -228,7 +227,8 @@ fn progress_bar(total: Option<u64>) -> ProgressBar {
     bar
 }
 
-/// Runs with progress on the terminal until the inputs end or a signal asks to stop.
+/// Runs detection with a progress bar until the inputs end or a stop signal arrives. Also returns
+/// whether the run was interrupted.
 async fn watched(request: Request, bar: Option<ProgressBar>) -> Result<(RunReport, bool)> {
     let stopped = stopping();
     let shown = bar.clone();
@@ -245,12 +245,13 @@ async fn watched(request: Request, bar: Option<ProgressBar>) -> Result<(RunRepor
     Ok((report?, interrupted))
 }
 
-/// Says when a signal asks to stop. A second one ends the process at once.
+/// Returns a channel that becomes `true` on the first stop signal. A second signal exits the
+/// process immediately.
 pub fn stopping() -> watch::Receiver<bool> {
     let (stop, stopped) = watch::channel(false);
     tokio::spawn(async move {
         if stop_signal().await.is_ok() {
-            // Without a receiver the run is over already.
+            // If there is no receiver, the run has already ended.
             let _over = stop.send(true).is_err();
             eprintln!("watchfire: stopping; interrupt again to quit immediately");
             if stop_signal().await.is_ok() {
@@ -261,7 +262,7 @@ pub fn stopping() -> watch::Receiver<bool> {
     stopped
 }
 
-/// Returns when a signal asks the process to end.
+/// Waits for SIGINT or SIGTERM.
 pub async fn stop_signal() -> std::io::Result<()> {
     use tokio::signal::unix::{SignalKind, signal};
     let mut terminate = signal(SignalKind::terminate())?;
@@ -307,7 +308,7 @@ fn finish(arguments: &Arguments, mut report: RunReport, interrupted: bool) -> Re
         std::io::stdout().write_all(text.as_bytes())?;
     }
     if arguments.json {
-        // The text summary has this warning itself.
+        // The text summary already includes this warning.
         for source in report.sources.iter().filter(|source| source.has_unanalyzed()) {
             let warning = words::passed_over(&source.unrecognised, source.counts.events);
             eprintln!("watchfire: {}: {warning}", text::visible(&source.name));

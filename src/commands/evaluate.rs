@@ -1,4 +1,4 @@
-//! `watchfire evaluate`: measures the detectors on labelled data.
+//! `watchfire evaluate`: evaluates the detectors on labelled data.
 
 use anyhow::Result;
 use clap::Subcommand;
@@ -11,9 +11,9 @@ mod users;
 
 #[derive(Subcommand)]
 pub enum Evaluate {
-    /// Train on one table, judge another, and compare with its labels
+    /// Train on one table, score another, and compare the verdicts with its labels
     Tabular(tabular::Args),
-    /// Detect abnormal sessions of events, after training on normal ones
+    /// Train on normal event sessions and detect abnormal ones
     Sequences(sequences::Args),
     /// Detect masqueraders: blocks of commands that the account's owner did not type
     Users(users::Args),

@@ -1,4 +1,4 @@
-//! `watchfire exceptions`: what is known and not to be reported.
+//! `watchfire exceptions`: manages the exceptions that suppress known benign findings.
 
 use crate::commands::threats::findings;
 use crate::paths;
@@ -15,7 +15,6 @@ use text::{number, plural, time, visible};
 use threat::exception::{Exception, Hidden, MODELS};
 use threat::{Text, Timestamp};
 
-/// What the help ends with.
 const AFTER: &str = "\
 An exception hides findings about a host, an account, an address or a rule, or about what all of the
 given ones hold for. What it does not name is still reported, and what it hides is counted: see the
@@ -31,30 +30,30 @@ Examples:
   watchfire exceptions remove 5d0c
   watchfire exceptions list --cluster watchfire-cluster/operator.toml    those of a cluster";
 
-/// For how long an exception holds unless told otherwise: until somebody looks at it again.
+/// Default lifetime of an exception. Exceptions expire so that they get reviewed.
 const USUAL: &str = "30d";
 
-/// Findings that are shown of those that an exception would have hidden.
+/// Maximum number of findings listed in the preview of an exception's effect.
 const SHOWN: usize = 5;
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Exceptions {
-    /// Hide findings about a host, account, address or rule for some time
+    /// Suppress findings about a host, account, address or rule for a limited time
     Add(Box<Add>),
-    /// List exceptions, with what each has hidden and when it ends
+    /// List exceptions with their suppression counts and expiry
     List(Place),
-    /// Remove an exception: what it hid is reported from now on
+    /// Remove an exception, so that matching findings are reported again
     Remove(Remove),
 }
 
-/// Which exceptions are meant: those of `detect`, or those of a cluster.
+/// Selects the exceptions of `detect` or those of a cluster.
 #[derive(Args)]
 pub struct Place {
-    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// Exceptions of a cluster, given by the operator's configuration: all nodes apply them
+    /// Use the cluster in this operator configuration; all nodes apply its exceptions
     #[arg(long, value_name = "FILE", conflicts_with = "state")]
     cluster: Option<PathBuf>,
     #[command(flatten)]
@@ -65,7 +64,7 @@ impl Place {
     async fn open(&self) -> Result<Findings> {
         match &self.cluster {
             Some(_) => findings(self.cluster.as_deref(), None).await,
-            // There may be exceptions before the first run.
+            // Exceptions may be added before the first run, so the state need not exist yet.
             None => Findings::in_state(&paths::state(self.state.clone()))
                 .context("exceptions are read and changed while no `detect` uses the state"),
         }
@@ -75,28 +74,29 @@ impl Place {
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Add {
-    /// Host that findings are about: a name, an address or a network
+    /// Host that the findings are about: a name, an address or a network
     #[arg(long, value_name = "HOST")]
     host: Option<Text>,
-    /// Account of the events
+    /// Account in the events
     #[arg(long, value_name = "NAME")]
     account: Option<Text>,
     /// Address or network at either end of the events
     #[arg(long, value_name = "ADDRESS")]
     address: Option<Text>,
-    /// Title or id of a rule; `models` is the vote of the models. Repeat it for several
+    /// Rule title or ID, or `models` for anomaly detections (repeatable)
     #[arg(long, value_name = "RULE")]
     rule: Vec<Text>,
-    /// Propose the narrowest exception that would have hidden this finding; with --reason, add it
+    /// Propose the narrowest exception that would have suppressed this finding; with --reason, add
+    /// it
     #[arg(long, value_name = "ID", conflicts_with_all = ["host", "account", "address", "rule"])]
     finding: Option<String>,
-    /// Why this need not be reported
+    /// Reason for the exception
     #[arg(long, value_name = "TEXT", required_unless_present = "finding")]
     reason: Option<Text>,
-    /// How long it holds, in hours, days or weeks: 12h, 30d, 8w
+    /// Lifetime in hours, days or weeks: 12h, 30d, 8w
     #[arg(long = "for", value_name = "TIME", default_value = USUAL, value_parser = length)]
     length: f64,
-    /// Last day, or first moment after it, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
+    /// Last day, or exact expiry time, in UTC: 2026-03-01 or 2026-03-01T12:00:00Z
     #[arg(long, value_name = "DATE", value_parser = date)]
     until: Option<Timestamp>,
     #[command(flatten)]
@@ -105,14 +105,14 @@ pub struct Add {
 
 #[derive(Args)]
 pub struct Remove {
-    /// Id of the exception, or its first digits
+    /// ID of the exception, or a prefix of it
     #[arg(value_name = "ID")]
     id: String,
     #[command(flatten)]
     place: Place,
 }
 
-/// Seconds of `12h`, `30d` or `8w`.
+/// Parses a duration such as `12h`, `30d` or `8w` into seconds.
 fn length(text: &str) -> Result<f64, String> {
     let wrong = || "a number of hours, days or weeks such as 12h, 30d or 8w".to_owned();
     let (count, unit) = text.split_at_checked(text.len().saturating_sub(1)).ok_or_else(wrong)?;
@@ -126,7 +126,7 @@ fn length(text: &str) -> Result<f64, String> {
     Ok(f64::from(count) * hours * 3_600.0)
 }
 
-/// A moment; a day holds to its end.
+/// Parses an expiry time. A date without a time means the end of that day.
 fn date(text: &str) -> Result<Timestamp, String> {
     let day = text.len() == "2026-03-01".len();
     let time = indicators::time::parse(text);
@@ -150,7 +150,7 @@ pub fn run(what: &Exceptions) -> Result<ExitCode> {
     })
 }
 
-/// Adds the narrowest exception for a finding that is right and harmless.
+/// Adds the narrowest exception for a finding that is correct but benign.
 pub async fn expect(finding: &str, state: Option<PathBuf>, cluster: Option<PathBuf>) -> Result<()> {
     let place = Place { state, cluster, printed: Printed { output: Output::Text } };
     let (finding, reason) = (Some(finding.into()), Some(admin::EXPECTED.into()));
@@ -212,7 +212,7 @@ async fn add(it: &Add) -> Result<()> {
     })
 }
 
-/// What it would have hidden, in words.
+/// Describes the findings that an exception would have suppressed.
 fn words(effect: &Effect) -> String {
     let (hidden, of) = (effect.hidden.len(), plural(effect.of, "finding", "findings"));
     let mut text = format!("  would have hidden {} of the last {of}\n", number(hidden as u64));
@@ -227,7 +227,8 @@ fn words(effect: &Effect) -> String {
     text
 }
 
-/// Findings name rules by their titles: an exception by ids is compared with those.
+/// Adds the titles of the built-in rules that the exception names by ID, because findings refer to
+/// rules by title.
 fn with_titles(exception: &Exception) -> Exception {
     let (shipped, _) = RuleSet::load(true, &[]);
     let mut with = exception.clone();
@@ -236,7 +237,8 @@ fn with_titles(exception: &Exception) -> Exception {
     with
 }
 
-/// Says which rules nobody knows: a name with a typing error hides nothing.
+/// Warns about rule names that match no built-in rule and no finding, since a misspelled name
+/// suppresses nothing.
 async fn unknown_rules(findings: &Findings, exception: &Exception) -> Result<()> {
     let (shipped, _) = RuleSet::load(true, &[]);
     for rule in exception.rules.iter().filter(|rule| *rule != MODELS) {

@@ -1,4 +1,4 @@
-//! `watchfire explain`: why a finding was reported, from what is stored of it.
+//! `watchfire explain`: explains a finding from its stored verdicts.
 
 use crate::commands::threats::findings;
 use crate::exit;
@@ -16,7 +16,6 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Examples:
   watchfire explain 3f2a9c            votes, rules, contributing features and a counterfactual
@@ -26,19 +25,19 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Id of the finding, its first six digits or more, or its JSON line
+    /// Finding ID, a prefix of at least six digits, or the finding's JSON line
     #[arg(value_name = "FINDING")]
     finding: String,
-    /// Score it again with the same models and compare bit by bit; exit code 4 when they differ
+    /// Score it again with the same models and compare bit for bit; exits with code 4 on a mismatch
     #[arg(long)]
     verify: bool,
-    /// Budget of false positives for which the counterfactual is benign
+    /// False positive budget under which the counterfactual must be benign
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// Explain a threat of a cluster, given by the operator's configuration
+    /// Explain a finding of the cluster in this operator configuration
     #[arg(long, value_name = "FILE", conflicts_with = "state")]
     cluster: Option<PathBuf>,
     /// Output format
@@ -80,7 +79,7 @@ async fn explain(it: &Arguments) -> Result<ExitCode> {
         }))?;
     } else {
         print(&text(&findings.whole(&record)?, &explained)?)?;
-        // One that is alone in its incident was told above.
+        // Skip an incident that consists only of the finding shown above.
         if let Some((incident, examples)) =
             incident.filter(|(incident, _)| incident.threats.len() > 1)
         {

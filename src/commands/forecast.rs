@@ -1,5 +1,5 @@
-//! `watchfire forecast`: forecasts of tables of time series or of a cluster's threats, and their
-//! backtests.
+//! `watchfire forecast`: forecasts and backtests time series from a table, or forecasts a cluster's
+//! findings.
 
 mod shown;
 mod threats;
@@ -22,7 +22,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use text::visible;
 
-/// What the help ends with.
 const AFTER: &str = "\
 The table has a header with the columns series, t and value, and optionally origin, if a series is
 to be forecast from several points. t is a UTC time or a number of steps. The forecast starts after
@@ -56,10 +55,10 @@ pub struct Arguments {
     /// Table to forecast: series,[origin],t,value; `-` is standard input
     #[arg(long, value_name = "CSV", required_unless_present_any = ["backtest", "threats"])]
     input: Option<PathBuf>,
-    /// Backtest: measure forecasts from past points of this table, compared with simple methods
+    /// Backtest this table: evaluate forecasts from past origins against simple baselines
     #[arg(long, value_name = "CSV", conflicts_with_all = ["input", "output", "report"])]
     backtest: Option<PathBuf>,
-    /// Number of origins of the backtest, a day apart, the latest one horizon before the end
+    /// Number of backtest origins, one day apart; the latest is one horizon before the end
     #[arg(long, default_value_t = 8, value_name = "N", requires = "backtest")]
     origins: usize,
     #[command(flatten)]
@@ -82,13 +81,13 @@ pub struct Arguments {
     /// Threshold above which a step is critical
     #[arg(long, value_name = "VALUE", conflicts_with = "times")]
     above: Option<f64>,
-    /// Threshold as a multiple of the usual value of that hour
+    /// Critical threshold as a multiple of the usual value for that hour
     #[arg(long, default_value_t = 3.0, value_name = "FACTOR")]
     times: f64,
     /// Meaning of steps without a row
     #[arg(long, value_enum, default_value_t = GapsAre::Zero)]
     gaps: GapsAre,
-    /// Treatment of several rows for one step
+    /// Treatment of multiple rows for one step
     #[arg(long, value_enum, default_value_t = DuplicatesAre::Sum)]
     duplicates: DuplicatesAre,
     /// Treatment of negative values
@@ -101,7 +100,7 @@ pub struct Arguments {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum GapsAre {
-    /// Nothing happened
+    /// No events occurred
     Zero,
     /// Not observed
     Unknown,
@@ -109,7 +108,7 @@ enum GapsAre {
 
 #[derive(Clone, Copy, ValueEnum)]
 enum DuplicatesAre {
-    /// Add them
+    /// Use their sum
     Sum,
     /// Use their mean
     Mean,
@@ -225,7 +224,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// A length of time such as 15m, in seconds.
+/// Parses a duration such as `15m` into seconds.
 fn step(text: &str) -> Result<u32> {
     let wrong = || format!("--step {text}: a number and s, m, h or d, such as 15m");
     let (number, unit) = text.split_at(text.len() - text.chars().last().map_or(0, char::len_utf8));
@@ -252,7 +251,7 @@ fn read(path: &Path, grid: Grid, bar: &ProgressBar) -> Result<Vec<Window>> {
     bar.set_message("rows read");
     let told = |rows: usize| bar.set_position(rows as u64);
     let place = if path == Path::new("-") { Place::Stdin } else { Place::File(path.to_owned()) };
-    // However it was saved: packed, in UTF-16, with the line ends of another system.
+    // `ByteSource` handles compression, UTF-16 and foreign line endings.
     let mut text = ByteSource::open(&place)?;
     let read = table::read(BufReader::new(&mut text), grid, told);
     bar.set_position(0);
@@ -270,7 +269,7 @@ fn create(path: &Path) -> Result<Box<dyn Write>> {
     Ok(Box::new(BufWriter::new(file)))
 }
 
-/// Backtests: forecasts from past origins, and their errors.
+/// Runs the backtest and prints the forecast errors.
 fn measure(
     arguments: &Arguments,
     request: &Request,
@@ -281,7 +280,7 @@ fn measure(
     bar.set_message("backtesting");
     let day = request.grid.seasons().short;
     let origins = Origins { count: arguments.origins, every: day };
-    // After each day, and at the end.
+    // Evaluate at the end of each day and at the full horizon.
     let mut horizons: Vec<usize> =
         (1..).map(|d| d * day).take_while(|steps| *steps < arguments.horizon).collect();
     horizons.push(arguments.horizon);
@@ -315,7 +314,7 @@ fn measure(
     Ok(ExitCode::SUCCESS)
 }
 
-/// Accuracy of critical windows.
+/// Prints the accuracy of the critical windows.
 fn critical(out: &mut impl Write, scores: &Scores, grid: Grid) -> Result<()> {
     writeln!(
         out,

@@ -1,4 +1,4 @@
-//! `watchfire generate`: logs of seeded traffic with labelled attack campaigns.
+//! `watchfire generate`: writes reproducible synthetic logs with labelled attack campaigns.
 
 use anyhow::{Context, Result, anyhow};
 use clap::Args;
@@ -10,10 +10,9 @@ use threat::Timestamp;
 use traffic::writers::{Format, Writer, labels};
 use traffic::{Campaign, Label, Scenario, Traffic};
 
-/// Monday 5 January 2026, midnight UTC: a day with office hours in it.
+/// Midnight UTC on Monday, 5 January 2026. It is a weekday, so the traffic includes office hours.
 const START: i64 = 1_767_571_200;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Examples:
   watchfire generate --out sample --campaign scan --campaign beacon
@@ -24,16 +23,16 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Output folder, created if it does not exist
+    /// Output directory, created if it does not exist
     #[arg(long, value_name = "DIR")]
     out: PathBuf,
-    /// Seed: the same seed gives the same bytes
+    /// Random seed: the same seed gives identical output
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// Hours of traffic
     #[arg(long, default_value_t = 10.0)]
     hours: f64,
-    /// Start time, in seconds since 1970 (UTC)
+    /// Start time as a Unix timestamp in seconds
     #[arg(long, default_value_t = START + 8 * 3_600)]
     start: i64,
     /// Hosts in the simulated organisation
@@ -42,16 +41,16 @@ pub struct Arguments {
     /// User accounts in the simulated organisation
     #[arg(long, default_value_t = 40)]
     users: usize,
-    /// Mean benign flows a second in working hours
+    /// Mean benign flows per second during working hours
     #[arg(long)]
     rate: Option<f64>,
     /// Attack campaign to add: scan, brute-force, beacon, dns-tunnel, exfiltration,
-    /// lateral-movement, insider, or in the logs of hosts intrusion and web-shell; with settings
-    /// as in `beacon:period=30s,jitter=0.2,start=2h`
+    /// lateral-movement, insider, or (in host logs) intrusion and web-shell. Accepts settings, as
+    /// in `beacon:period=30s,jitter=0.2,start=2h`
     #[arg(long, value_name = "KIND[:SETTINGS]")]
     campaign: Vec<String>,
-    /// Formats to write: zeek-tsv, zeek-json, eve, auth, auth-5424, csv, and what hosts write
-    /// about themselves: windows, auditd
+    /// Formats to write: zeek-tsv, zeek-json, eve, auth, auth-5424, csv, and the host logs windows
+    /// and auditd
     #[arg(long, value_name = "FORMAT", default_values = ["zeek-tsv", "auth"])]
     format: Vec<String>,
     /// Add ground-truth columns to the formats that support them
@@ -63,7 +62,7 @@ pub struct Arguments {
 }
 
 impl Arguments {
-    /// A day with attacks of three kinds, into a folder.
+    /// Returns the arguments for a sample day with three kinds of attack, written to `out`.
     pub fn day(out: PathBuf) -> Self {
         Self {
             out,
@@ -91,7 +90,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Writes the traffic. How many records there are, and the attacks among them, in words.
+/// Writes the logs. Returns the number of records and a description of each attack campaign.
 pub fn write(arguments: &Arguments) -> Result<(u64, Vec<String>)> {
     let mut scenario = Scenario {
         seed: arguments.seed,
@@ -147,7 +146,8 @@ fn format(name: &str) -> Result<Format> {
     })
 }
 
-/// Where the truth is: beside the folder, so that `detect` on the folder does not read the answers.
+/// Returns the path of the ground-truth file. It is outside `dir`, so that running `detect` on the
+/// directory does not read the labels.
 fn truth(dir: &Path) -> PathBuf {
     dir.with_extension("labels.csv")
 }

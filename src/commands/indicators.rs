@@ -1,4 +1,4 @@
-//! `watchfire indicators`: lists of bad addresses, domains, URLs and files.
+//! `watchfire indicators`: manages lists of malicious addresses, domains, URLs and files.
 
 use crate::documents::Whose;
 use crate::prompt::{Output, Printed, print, print_json, say};
@@ -12,7 +12,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use text::{list, number, time, visible};
 
-/// What the help ends with.
 const AFTER: &str = "\
 Reads plain text (one a line, with comments), CSV (finds the column), STIX 2.1 bundles and MISP
 events, also compressed and defanged (hxxp://, 1.2.3[.]4). A path may be a folder. Later runs of
@@ -32,25 +31,25 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Indicators {
-    /// Keep a list of indicators for later runs
+    /// Add an indicator list for later runs
     Add {
-        /// Name of the list, as findings show it
+        /// Name of the list, as shown in findings
         name: String,
-        /// File or folder with indicators
+        /// File or directory with indicators
         path: PathBuf,
         #[command(flatten)]
         place: State,
     },
-    /// Read a list again
+    /// Reload a list
     Update {
         /// Name of the list
         name: String,
-        /// File or folder with indicators [default: where the list was read from]
+        /// File or directory with indicators [default: the list's original path]
         path: Option<PathBuf>,
         #[command(flatten)]
         place: State,
     },
-    /// List the lists, with what they hold
+    /// Show all lists with their indicator counts
     List(State),
     /// Remove a list
     Remove {
@@ -70,7 +69,7 @@ pub struct State {
 }
 
 impl State {
-    /// Lets `act` read and change the lists that are meant.
+    /// Calls `edit` with the selected indicator lists.
     fn with<T>(&self, act: impl FnOnce(&Lists) -> Result<T>) -> Result<T> {
         self.whose.with(LISTS, |state| act(&Lists::of(&host::paths::state_dir(state))))
     }
@@ -114,14 +113,14 @@ fn line(list: &Listed) -> String {
     format!("{head}  from {source} at {}\n{}", time(list.updated), left_out(&list.account))
 }
 
-/// What a list holds.
+/// Describes the number of indicators of each kind.
 fn held(account: &Account) -> String {
     let kinds: Vec<String> =
         account.kept.iter().map(|(kind, n)| format!("{} {}", number(*n), kind.name())).collect();
     if kinds.is_empty() { "no indicators".to_owned() } else { list(&kinds) }
 }
 
-/// What was left out, with the first of each kind.
+/// Describes the skipped entries, with the first example for each reason.
 fn left_out(account: &Account) -> String {
     let line = |(why, left): (&String, &indicators::LeftOut)| {
         format!("  left out: {} {why} ({})\n", number(left.count), visible(&left.first))
@@ -129,15 +128,16 @@ fn left_out(account: &Account) -> String {
     account.left_out.iter().map(line).collect()
 }
 
-/// All indicators that a run uses: those of files, named after them, and the lists of state
-/// folders. What is left out of files is told on standard error.
+/// Builds the indicator set for a run from `files`, which become lists named after the file, and
+/// from the lists in the `states` directories. Entries skipped in `files` are reported on standard
+/// error.
 pub fn set(files: &[PathBuf], states: &[PathBuf]) -> Result<Set> {
     let mut builder = Builder::default();
     for path in files {
         let name = path.file_stem().map_or("-".into(), |stem| stem.to_string_lossy());
         builder.list(&name);
         let account = read(path, &mut |indicator| builder.add(indicator))?;
-        // Not an error here: a feed that is empty today must not keep a node from starting.
+        // Only a warning: a feed that happens to be empty must not prevent a node from starting.
         if account.total() == 0 {
             eprintln!("watchfire: {} has no usable indicator", path.display());
         }

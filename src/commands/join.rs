@@ -8,7 +8,6 @@ use serde_json::json;
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 `watchfire ca invite NAME --region REGION`, run where the cluster's certificate authority is, prints
 the token. This command makes a private key, gets a certificate for it, writes the node's folder
@@ -30,23 +29,23 @@ Exit codes: as `watchfire node`; also 1 if the token was not accepted.";
 pub struct Arguments {
     /// The token printed by `watchfire ca invite`
     token: String,
-    /// Folder of the node
+    /// Directory for the node's configuration and certificates
     #[arg(long, value_name = "DIR", default_value = "watchfire-node")]
     folder: PathBuf,
-    /// Folder for its state [default: --folder]
+    /// Data directory of the node [default: --folder]
     #[arg(long, value_name = "DIR")]
     data: Option<PathBuf>,
-    /// Address on which the node listens
+    /// Address for the node to listen on
     #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7800")]
     listen: String,
-    /// Address at which other nodes reach it [default: the listening address, or if that is a
-    /// wildcard, the address used towards the inviting machine]
+    /// Address at which other nodes reach this one [default: the listen address or, if that is a
+    /// wildcard, the local address used to reach the inviting machine]
     #[arg(long, value_name = "ADDRESS")]
     advertise: Option<String>,
-    /// Only write the folder, without running the node
+    /// Only write the directory, without running the node
     #[arg(long)]
     prepare: bool,
-    /// End when standard input does, as whoever started it ends
+    /// Exit when standard input closes, so that the node ends with its parent process
     #[arg(long, hide = true)]
     while_stdin: bool,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! `watchfire label`: an analyst's label of a finding, and its effect on models and thresholds.
+//! `watchfire label`: labels a finding and shows the effect on models and thresholds.
 
 use crate::commands::threats::findings;
 use crate::prompt::print;
@@ -15,7 +15,6 @@ use std::process::ExitCode;
 use text::{number, time, visible};
 use threat::Classification;
 
-/// What the help ends with.
 const AFTER: &str = "\
 The events of a false positive become benign training data for the Bayes detector, and the threshold
 of their class rises a little, so that events just above it are no longer reported. A true positive
@@ -38,31 +37,31 @@ enum LabelArg {
     Tp,
     /// A false positive
     Fp,
-    /// Right, but harmless: add the narrowest exception for 30 days, and teach no model
+    /// Correct but benign: add the narrowest exception for 30 days, without training any model
     Expected,
-    /// No label: remove it
+    /// Remove the label
     None,
 }
 
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Id of the finding, its first six digits or more, or its JSON line
+    /// Finding ID, a prefix of at least six digits, or the finding's JSON line
     #[arg(value_name = "FINDING", required_unless_present = "list")]
     finding: Option<String>,
-    /// The label
+    /// Label to apply
     #[arg(value_name = "LABEL", required_unless_present = "list")]
     label: Option<LabelArg>,
     /// List all labels
     #[arg(long, conflicts_with_all = ["finding", "label"])]
     list: bool,
-    /// Budget of false positives for which the effect is shown
+    /// False positive budget for which the effect is shown
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// Label a threat of a cluster, given by the operator's configuration
+    /// Label a finding of the cluster in this operator configuration
     #[arg(long, value_name = "FILE", conflicts_with = "state")]
     cluster: Option<PathBuf>,
 }
@@ -101,7 +100,7 @@ async fn give(findings: Findings, finding: &str, label: LabelArg, it: &Arguments
         LabelArg::Tp => Some(Classification::TruePositive),
         LabelArg::Fp => Some(Classification::FalsePositive),
         LabelArg::Expected => {
-            // A state is open once at a time.
+            // The state file can be opened only once at a time.
             drop(findings);
             return crate::commands::exceptions::expect(
                 finding,

@@ -1,4 +1,4 @@
-//! `watchfire learning`: how a cluster learns from labels and from what changes.
+//! `watchfire learning`: shows and controls how a cluster retrains on labels and drift.
 
 mod month;
 
@@ -13,7 +13,6 @@ use serde_json::json;
 use std::process::ExitCode;
 use std::time::Duration;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Each day, after drift and after enough labels, one node trains new models on the last week of all
 nodes and tries them beside those in use, on later events. What proves better goes through shadow
@@ -27,42 +26,42 @@ Examples:
   watchfire learning set --hours 168    once a week
   watchfire learning month              watch it on a made-up month; needs no cluster";
 
-/// How often a cycle is asked about while it is waited for.
+/// Interval between status requests while waiting for a cycle.
 const LOOK_EVERY: Duration = Duration::from_millis(500);
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Learning {
-    /// Show labels that wait, and what the last cycles found
+    /// Show pending labels and the results of recent training cycles
     Status(Common),
-    /// Show drift, the features that matter, how the models do on later labels, and new devices
+    /// Show drift, feature importance, model accuracy on recent labels, and new devices
     Inspect(Common),
-    /// Run a cycle now, and wait for what it finds; it goes on if you do not
+    /// Start a training cycle and wait for its result; interrupting does not cancel it
     Run(Common),
-    /// Call off what is under way, and begin no cycle until resume
+    /// Cancel any work in progress, and start no cycle until resumed
     Pause(Common),
-    /// Keep the bundle in use: cycles go on, and only register what proves better
+    /// Keep the active bundle: cycles continue, but better models are only registered
     Pin(Common),
-    /// Let cycles run and roll out what proves better
+    /// Run cycles and roll out better models automatically
     Resume(Common),
-    /// Say when cycles run and what they may cost
+    /// Configure the schedule and resource limits of cycles
     Set(Set),
-    /// Run a made-up month with a new office, a new application and two attacks
+    /// Simulate a month with a new office, a new application and two attacks
     Month(month::Month),
 }
 
 #[derive(Args)]
 pub struct Set {
-    /// Hours from one cycle to the next [at first: 24]
+    /// Hours between cycles [initially: 24]
     #[arg(long)]
     hours: Option<u32>,
-    /// New labels that begin one sooner [at first: 20]
+    /// Number of new labels that triggers an early cycle [initially: 20]
     #[arg(long)]
     labels: Option<u32>,
-    /// Trials of the tuner for each class of events [at first: 15]
+    /// Hyperparameter tuning trials per event class [initially: 15]
     #[arg(long)]
     trials: Option<u32>,
-    /// Percent of one machine's processors that a cycle may take [at first: 25]
+    /// Percentage of one machine's CPUs that a cycle may use [initially: 25]
     #[arg(long)]
     percent: Option<u32>,
     #[command(flatten)]
@@ -132,7 +131,8 @@ async fn cycle(common: &Common) -> Result<()> {
             status.doing = None;
             return show(common, &status);
         }
-        // The node that answers may not have heard of the request yet.
+        // Treat only a true-to-false transition as a cancellation: the responding node may not have
+        // applied the request yet.
         if std::mem::replace(&mut was_asked, status.agreed.asked) && !was_asked {
             bail!("cycle {number} was called off");
         }

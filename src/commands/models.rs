@@ -1,4 +1,4 @@
-//! `watchfire models`: lists the model bundles of a state folder, or inspects files.
+//! `watchfire models`: lists the model bundles in a state directory, or inspects bundle files.
 
 use crate::paths;
 use anyhow::Result;
@@ -10,10 +10,10 @@ use store::Store;
 
 #[derive(Args)]
 pub struct Arguments {
-    /// Bundle files to inspect [default: list the bundles of the state folder]
+    /// Bundle files to inspect [default: list the bundles in the state directory]
     #[arg(value_name = "FILE")]
     files: Vec<PathBuf>,
-    /// State folder of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
+    /// State directory of `detect` [default: $XDG_STATE_HOME/watchfire or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
     /// Print as JSON

@@ -18,7 +18,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
-/// What the help ends with.
 const AFTER: &str = "\
 The node takes part in the cluster's consensus on members, active bundles and playbooks, and the
 owners of workloads. It judges the events of the entities that it owns and shares its threats with
@@ -32,36 +31,37 @@ Examples:
   watchfire node --config eu-1.toml --found --end-when-ready    the same, before its service starts
   watchfire node --config us-1.toml            join through the seeds, or rejoin";
 
-/// What is said as long as nobody may sign in.
+/// The hint that is printed while no user can sign in.
 const INVITE: &str = "nobody may sign in yet: `watchfire access invite NAME --role admin` makes a \
                       link for the first administrator";
 
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// The node's configuration (`watchfire config template` writes one)
+    /// Node configuration (`watchfire config template` writes one)
     #[arg(long, value_name = "FILE")]
     config: PathBuf,
-    /// Create a new cluster: only on the first node, at its first start
+    /// Bootstrap a new cluster; use only on the first start of the first node
     #[arg(long)]
     found: bool,
-    /// Exit once the cluster is created, so that a service can run the first node
+    /// Exit once the cluster is created, so that a service manager can run the first node
     #[arg(long, requires = "found")]
     end_when_ready: bool,
-    /// Take part with a folder that was restored from a backup although other voters are lost for
-    /// good: what they alone knew is lost, too
+    /// Force a node restored from a backup to take part although other voters are permanently lost.
+    /// Any data that only they had is lost
     #[arg(long, conflicts_with = "found")]
     restored: bool,
-    /// Where the HTTP API listens, in the place of `listen` under [api]; `off` for none
+    /// Address for the HTTP API, overriding `listen` under [api]; `off` disables it
     #[arg(long, value_name = "ADDRESS:PORT|off")]
     api: Option<String>,
-    /// End when standard input does, as whoever started it ends
+    /// Exit when standard input closes, so that the node ends with its parent process
     #[arg(long, hide = true)]
     while_stdin: bool,
 }
 
 impl Arguments {
-    /// A node that joins through its seeds, or rejoins if it is a member.
+    /// Returns the arguments for a node that joins through its seeds, or rejoins if it is already a
+    /// member.
     pub fn of(config: PathBuf, while_stdin: bool) -> Self {
         Self {
             config,
@@ -81,7 +81,8 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         config.api.address(&config.listen).map_err(|why| anyhow!("--api: {why}"))?;
     }
     crate::runtime()?.block_on(async {
-        // Before certificates are read: the signal that there are new ones may come at any time.
+        // Install the handler before reading the certificates, because SIGHUP may arrive at any
+        // time.
         let hang_up = signal(SignalKind::hangup())?;
         let fatal = Fatal::new(|error| {
             eprintln!("watchfire: the disk failed, this node ends: {error}");
@@ -109,8 +110,9 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
             if !arguments.end_when_ready {
                 if let Some(address) = running.api.address().await {
                     println!("API: {address}");
-                    // Whoever starts nodes for others invites them, too. A cluster that was there
-                    // before may have nodes of an older release, which cannot read an invitation.
+                    // With `--while-stdin`, the parent process issues the first invitation. An
+                    // existing cluster gets none either, since its nodes may run an older release
+                    // that cannot read invitations.
                     let link = match arguments.found && !arguments.while_stdin {
                         true => running.api.first_link().await,
                         false => None,
@@ -138,7 +140,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
             }
         };
         let Running { member, data, models, .. } = running;
-        // A failed disk has ended the process; all else costs the next start a moment.
+        // A disk failure has already ended the process. Any other error only slows the next start.
         if let Err(error) = member.shutdown().await {
             eprintln!("warning: {error}");
         }
@@ -150,12 +152,13 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     })
 }
 
-/// The rules of a node, to be read again when all nodes get others.
+/// Returns the node's rules, which are reloaded when the cluster's rules change.
 fn rules_of(config: &NodeConfig) -> Result<Rules> {
     let (detection, data) = (config.detection.clone(), config.data.clone());
     let load = move || rules(&detection, &data).map_err(|error| format!("{error:#}"));
     let read = match Rules::read(Box::new(load.clone())) {
-        // What all nodes got must keep none from starting. It is looked at again, one by one.
+        // Cluster-wide documents must not prevent a node from starting. Set them aside; they are
+        // then validated again one by one.
         Err(why) if Documents::open(&config.data).set_all_aside()? > 0 => {
             tracing::error!("rules and indicators of the cluster are put aside: {why}");
             Rules::read(Box::new(load))
@@ -165,8 +168,8 @@ fn rules_of(config: &NodeConfig) -> Result<Rules> {
     read.map_err(Error::msg)
 }
 
-/// Rules and indicators of a node: those of its configuration, of its data folder, and those that
-/// all nodes got.
+/// Loads the rules and indicators from the node's configuration, its data directory and the
+/// cluster's documents.
 fn rules(detection: &Detection, data: &Path) -> Result<Arc<RuleSet>> {
     let folders = [data.to_owned(), documents::folder(data)];
     let indicators = crate::commands::indicators::set(&detection.indicators, &folders)?;
@@ -174,7 +177,7 @@ fn rules(detection: &Detection, data: &Path) -> Result<Arc<RuleSet>> {
     crate::paths::rules(&detection.rules, true, own?.and(given?), indicators)
 }
 
-/// Waits until the process should end: a signal, or the end of standard input. Reloads certificates
+/// Waits for a stop signal or, with `while_stdin`, the end of standard input. Reloads certificates
 /// on SIGHUP.
 async fn until_stopped(
     config: &NodeConfig,
@@ -185,7 +188,7 @@ async fn until_stopped(
     let mut terminate = signal(SignalKind::terminate())?;
     let (tell, told) = tokio::sync::oneshot::channel();
     if while_stdin {
-        // A thread of its own: a runtime would wait for the read when it ends.
+        // Use a dedicated thread, because the runtime would wait for a blocking read at shutdown.
         std::thread::spawn(move || {
             let mut stdin = std::io::stdin().lock();
             while matches!(stdin.read(&mut [0]), Ok(1..)) {}

@@ -1,4 +1,4 @@
-//! `watchfire notify`: who is told of findings.
+//! `watchfire notify`: manages notification channels.
 
 use crate::prompt::{Common, say};
 use anyhow::{Context, Result};
@@ -26,7 +26,6 @@ use std::process::ExitCode;
 use text::visible;
 use threat::{Severity, Text, ThreatClass};
 
-/// What the help ends with.
 const AFTER: &str = "\
 All nodes of the cluster know the targets; one of them sends to each. A target that is away gets
 what it has missed. What begins with @ is read from a file; what is secret is never shown again.
@@ -45,21 +44,21 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Notify {
-    /// Tell a target of findings from now on, or change one
+    /// Add or update a notification channel
     Add(Box<Add>),
-    /// List targets, and how it is with each
+    /// List channels and their delivery status
     List(Common),
-    /// Send a test message to a target
+    /// Send a test message to a channel
     Test(Named),
-    /// Tell a target no more
+    /// Remove a channel
     Remove(Named),
-    /// Show what was sent of late, and why something was not taken
+    /// Show recent deliveries and the reasons for failures
     Log(Log),
 }
 
 #[derive(Args)]
 pub struct Named {
-    /// Name of the target
+    /// Channel name
     name: String,
     #[command(flatten)]
     common: Common,
@@ -67,7 +66,7 @@ pub struct Named {
 
 #[derive(Args)]
 pub struct Log {
-    /// Only that of this target
+    /// Show only this channel
     name: Option<String>,
     #[command(flatten)]
     common: Common,
@@ -76,26 +75,29 @@ pub struct Log {
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Add {
-    /// Name of the target: lower-case letters, digits, - and _
+    /// Channel name: lowercase letters, digits, - and _
     name: String,
     #[command(subcommand)]
     kind: Kind,
-    /// At least so severe: low, medium, high, critical [default: medium for people, else all]
+    /// Minimum severity: low, medium, high or critical [default: medium for channels that notify
+    /// people, otherwise all]
     #[arg(long, value_name = "LEVEL", global = true, value_parser = severity)]
     severity: Option<Severity>,
-    /// Class of findings, as `scan` or `brute_force`; without, all (repeatable)
+    /// Only findings of this class, such as `scan` or `brute_force`; repeatable [default: all]
     #[arg(long = "class", value_name = "CLASS", global = true, value_parser = class)]
     classes: Vec<ThreatClass>,
-    /// Host, account or network that findings are about; `*.corp.example` for names (repeatable)
+    /// Only findings about this host, account or network; names may use a wildcard, as in
+    /// `*.corp.example` (repeatable)
     #[arg(long, value_name = "NAME", global = true)]
     about: Vec<Text>,
-    /// Hours of duty, as "Mon-Fri 08:00-18:00 +01:00"; what comes at other times waits
+    /// Delivery hours, such as "Mon-Fri 08:00-18:00 +01:00"; findings outside them are held until
+    /// then
     #[arg(long, value_name = "HOURS", global = true)]
     hours: Option<Hours>,
-    /// The target is in this machine or network
+    /// Allow a destination on this machine or in a private network
     #[arg(long, global = true)]
     internal: bool,
-    /// Speak to another machine without TLS: everybody on the way can read it
+    /// Allow an unencrypted connection to another machine, which can be read in transit
     #[arg(long, global = true)]
     plain: bool,
     #[command(flatten)]
@@ -104,118 +106,118 @@ pub struct Add {
 
 #[derive(Subcommand)]
 pub enum Kind {
-    /// A channel of Slack, by an incoming webhook
+    /// A Slack channel, through an incoming webhook
     Slack {
-        /// Address of the webhook, or @FILE
+        /// Webhook URL, or @FILE
         url: String,
     },
-    /// A channel of Microsoft Teams, by a workflow that posts what its webhook gets
+    /// A Microsoft Teams channel, through a webhook workflow
     Teams {
-        /// Address of the workflow, or @FILE
+        /// Workflow URL, or @FILE
         url: String,
     },
-    /// A service of PagerDuty: an alert for each attack, which resolves when it is closed
+    /// A PagerDuty service: one alert per attack, resolved when the attack is closed
     Pagerduty {
         /// Integration key of the service, or @FILE
         key: String,
-        /// Where events go [default: https://events.pagerduty.com/v2/enqueue]
+        /// Events API endpoint [default: https://events.pagerduty.com/v2/enqueue]
         #[arg(long)]
         url: Option<String>,
     },
-    /// A project of Jira Cloud: an issue for each attack
+    /// A Jira Cloud project: one issue per attack
     Jira {
-        /// Address of the site, as https://example.atlassian.net
+        /// Site URL, such as https://example.atlassian.net
         url: String,
-        /// Key of the project
+        /// Project key
         #[arg(long)]
         project: String,
-        /// Mail address of the account
+        /// Email address of the account
         #[arg(long)]
         user: String,
         /// API token of the account, or @FILE
         #[arg(long)]
         token: String,
-        /// Type of the issues [default: Task]
+        /// Issue type [default: Task]
         #[arg(long)]
         issue: Option<String>,
     },
-    /// People, by mail
+    /// Email recipients
     Mail {
-        /// Addresses
+        /// Recipient addresses
         #[arg(required = true)]
         to: Vec<String>,
-        /// Server that takes mail: HOST:465, or HOST:587 for STARTTLS
+        /// SMTP server: HOST:465, or HOST:587 for STARTTLS
         #[arg(long, value_name = "HOST:PORT")]
         server: String,
-        /// Address that mail is from
+        /// Sender address
         #[arg(long)]
         from: String,
-        /// Account at the server
+        /// SMTP user name
         #[arg(long, requires = "password")]
         user: Option<String>,
-        /// Its password, or @FILE
+        /// SMTP password, or @FILE
         #[arg(long)]
         password: Option<String>,
-        /// The server speaks no TLS
+        /// Connect over plain TCP, without TLS
         #[arg(long)]
         tcp: bool,
     },
-    /// A SIEM, by syslog over TLS
+    /// A SIEM, through syslog over TLS
     Syslog {
         /// Server, usually HOST:6514
         #[arg(value_name = "HOST:PORT")]
         server: String,
-        /// How findings are written
+        /// Format of the findings
         #[arg(long, value_enum, default_value_t = Form::Cef)]
         format: Form,
-        /// The server speaks TCP without TLS
+        /// Connect over plain TCP, without TLS
         #[arg(long)]
         tcp: bool,
     },
-    /// Splunk, by its HTTP Event Collector
+    /// Splunk, through its HTTP Event Collector
     Splunk {
-        /// Address, as https://splunk.example.com:8088
+        /// Collector URL, such as https://splunk.example.com:8088
         url: String,
-        /// Token of the collector, or @FILE
+        /// Collector token, or @FILE
         #[arg(long)]
         token: String,
-        /// Index [default: that of the token]
+        /// Index [default: the token's default index]
         #[arg(long)]
         index: Option<String>,
     },
-    /// Elasticsearch, as documents of ECS
+    /// Elasticsearch, as ECS documents
     Elastic {
-        /// Address, as https://elastic.example.com:9200
+        /// Elasticsearch URL, such as https://elastic.example.com:9200
         url: String,
-        /// API key, or NAME:PASSWORD, or @FILE
+        /// API key, NAME:PASSWORD, or @FILE
         #[arg(long)]
         key: String,
         /// Index or data stream
         #[arg(long, default_value = "logs-watchfire.finding-default")]
         index: String,
     },
-    /// A file in the folder of the node that sends: notify/NAME.findings
+    /// A file in the sending node's data directory: notify/NAME.findings
     File {
-        /// How findings are written
+        /// Format of the findings
         #[arg(long, value_enum, default_value_t = Form::Ocsf)]
         format: Form,
     },
-    /// A program, by requests that are signed as Standard Webhooks 1.0 has it
+    /// An HTTP endpoint, with requests signed according to Standard Webhooks 1.0
     Webhook {
-        /// Address, or @FILE
+        /// Webhook URL, or @FILE
         url: String,
-        /// What requests are signed with (whsec_…), or @FILE [default: a new one, which is shown]
+        /// Signing secret (whsec_…), or @FILE [default: generate one and print it]
         #[arg(long)]
         secret: Option<String>,
     },
 }
 
-/// How findings are written.
+/// The output format of findings.
 #[derive(Clone, Copy, ValueEnum)]
 pub enum Form {
     /// Common Event Format
     Cef,
-    /// Log Event Extended Format of QRadar
+    /// QRadar's Log Event Extended Format
     Leef,
     /// OCSF as JSON
     Ocsf,
@@ -245,7 +247,7 @@ fn class(text: &str) -> Result<ThreatClass, String> {
     named.ok_or_else(|| format!("one of {}", all()))
 }
 
-/// What is typed, or what a file says whose name follows `@`.
+/// Returns `text` as a secret, or the contents of the file if `text` is `@FILE`.
 fn secret(text: &str) -> Result<Secret> {
     let text = match text.strip_prefix('@') {
         Some(file) => std::fs::read_to_string(file).with_context(|| file.to_owned())?,
@@ -275,7 +277,7 @@ pub fn run(what: &Notify) -> Result<ExitCode> {
     })
 }
 
-/// The target, and a secret that was made for it.
+/// Builds the channel configuration. Also returns the signing secret if one was generated.
 fn target(kind: &Kind) -> Result<(Target, Option<String>)> {
     let target = match kind {
         Kind::Webhook { url, secret: given } => {
@@ -351,7 +353,7 @@ fn tell(missing: &std::collections::BTreeMap<String, String>) {
     }
 }
 
-/// A target in two or three lines.
+/// Describes a channel in two or three lines.
 fn line(view: &View) -> String {
     let (name, kind, place) = (&view.name, &view.kind, visible(&view.place));
     let mut text = format!("{name:16} {kind} at {place}, from {} on", {

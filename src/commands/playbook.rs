@@ -1,4 +1,4 @@
-//! `watchfire playbook`: versions of response playbooks that a cluster agrees on.
+//! `watchfire playbook`: manages the versioned response playbooks of a cluster.
 
 use crate::commands::respond::{pair, planned};
 use crate::paths;
@@ -13,7 +13,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use text::visible;
 
-/// What the help ends with.
 const AFTER: &str = "\
 A playbook is a CACAO 2.0 document: JSON with type, spec_version, id, name, created_by, created,
 modified, workflow and workflow_start as its schema requires. Versions are immutable, identified by
@@ -31,22 +30,23 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Playbook {
-    /// Check a playbook strictly, and say what is wrong with it by line
+    /// Validate a playbook strictly and report problems by line
     Check(Check),
-    /// Try a playbook on past findings without effect: which it meets, and what it would do
+    /// Dry-run a playbook on past findings to show the matches and the planned actions
     Replay(Replay),
-    /// Say which of two active playbooks succeeds more often, if their runs prove it
+    /// Compare the success rates of two active playbooks, and name the better one if their runs
+    /// prove it
     Compare {
-        /// Name of a playbook
+        /// Name of the first playbook
         a: String,
-        /// Name of another
+        /// Name of the second playbook
         b: String,
         #[command(flatten)]
         common: Common,
     },
-    /// Print a playbook to begin with
+    /// Print a sample playbook
     Sample {
-        /// Which
+        /// Sample to print
         #[arg(value_enum)]
         name: Sample,
     },
@@ -61,10 +61,10 @@ pub enum Playbook {
 #[derive(Args)]
 #[command(after_help = "Exit codes: 0 it can be run, 1 it cannot.")]
 pub struct Check {
-    /// The playbook, as JSON
+    /// Playbook file in JSON
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Take what other tools write in ways of their own, and warn of it
+    /// Accept the nonstandard constructs of other tools, with warnings
     #[arg(long)]
     import: bool,
     #[command(flatten)]
@@ -73,27 +73,27 @@ pub struct Check {
 
 #[derive(Args)]
 pub struct Replay {
-    /// A playbook as JSON, or the name of an active one
+    /// A playbook file in JSON, or the name of an active playbook
     #[arg(value_name = "FILE|NAME")]
     playbook: String,
-    /// Days to look back
+    /// Number of days to look back
     #[arg(long, default_value_t = 30)]
     days: u32,
-    /// Value of an external variable that findings do not give (repeatable)
+    /// Value of an external variable that findings do not supply (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
     values: Vec<(String, String)>,
     #[command(flatten)]
     common: Common,
 }
 
-/// Playbooks that come with the program.
+/// The built-in sample playbooks.
 #[derive(Clone, Copy, ValueEnum)]
 pub enum Sample {
-    /// Drops the traffic of an address at the site's firewalls, for an hour
+    /// Block an address at the site's firewalls for one hour
     BlockAddress,
-    /// Puts an instance of EC2 in quarantine, until that is undone
+    /// Quarantine an EC2 instance until undone
     QuarantineInstance,
-    /// Denies an address by a network ACL of AWS, until that is undone
+    /// Deny an address in an AWS network ACL until undone
     DenyInVpc,
 }
 
@@ -111,10 +111,10 @@ impl Sample {
 
 #[derive(Args)]
 pub struct Publish {
-    /// The playbook, as JSON
+    /// Playbook file in JSON
     #[arg(value_name = "FILE")]
     file: PathBuf,
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
@@ -127,7 +127,7 @@ pub struct Activate {
     name: String,
     /// Version to activate
     version: u64,
-    /// Show what would be done, and change nothing
+    /// Print the plan without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! `watchfire region`: the health of each region, and orders for whole regions.
+//! `watchfire region`: shows region health, and drains, isolates or fails over regions.
 
 use crate::prompt::{Common, Output, print, print_json};
 use admin::{MovePlan, Moved, RegionStatus, RegionsStatus};
@@ -9,7 +9,6 @@ use serde_json::json;
 use std::collections::BTreeMap;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Each workload (a part of all entities) has a home region and a failover region. When a majority of
 the voters takes a node or region for failed, others take over automatically; once it is back, its
@@ -32,23 +31,23 @@ Exit codes: 0 done, 1 failed or not complete, or a region is unhealthy.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Region {
-    /// Show for each region whether it is serving and durable, its workloads and its last contact
+    /// Show each region's serving and durability status, workloads and last contact
     Status(Common),
-    /// Drain a region: its nodes hand over their workloads and get no new ones
+    /// Drain a region: move its workloads to other nodes and assign it no new ones
     Drain(Change),
-    /// Fail a region over, although its nodes may still answer
+    /// Fail over a region, even if its nodes still respond
     Failover(Change),
-    /// End the order for a region; its workloads return
+    /// End a drain, failover or isolation; the region's workloads return
     Failback(Change),
-    /// Isolate a region: fail it over, and grant its nodes no leases
+    /// Isolate a region: fail it over and grant its nodes no leases
     Isolate(Change),
 }
 
 #[derive(Args)]
 pub struct Change {
-    /// Name of the region
+    /// Region name
     region: String,
-    /// Show each step, and change nothing
+    /// Show each step without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
@@ -112,7 +111,7 @@ fn text(status: &RegionsStatus) -> String {
     text + &unreachable(&status.unreachable)
 }
 
-/// A line for each unreachable node.
+/// Returns one line per unreachable node.
 pub fn unreachable(all: &BTreeMap<String, String>) -> String {
     all.iter().map(|(name, why)| format!("{name} unreachable: {why}\n")).collect()
 }
@@ -146,7 +145,8 @@ pub fn show_plan(output: Output, plan: &MovePlan) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Prints the outcome for each workload; fails unless all have moved and are active.
+/// Prints the outcome for each workload. Returns a failure code unless all have moved and are
+/// active.
 pub fn show_moved(output: Output, moved: &Moved) -> Result<ExitCode> {
     if output == Output::Json {
         print_json(&json!(moved))?;

@@ -1,4 +1,4 @@
-//! `watchfire respond`: runs of playbooks, and what people say to them.
+//! `watchfire respond`: starts playbook runs, and approves, rejects or undoes their actions.
 
 use crate::prompt::{Common, say};
 use admin::Outcome;
@@ -11,7 +11,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use text::visible;
 
-/// What the help ends with.
 const AFTER: &str = "\
 What responses act with, and what none may do, is in a file that `setup` gives to all nodes. Nothing
 is done before. `watchfire respond setup --example` prints one to begin with.
@@ -28,51 +27,51 @@ Examples:
   watchfire respond undo RUN             stop it and take back what it did
   watchfire respond stop-all             nothing more is done, anywhere; resume lets it go on";
 
-/// A configuration to begin with.
+/// A sample response configuration.
 const EXAMPLE: &str = include_str!("../../deploy/playbooks/response.toml");
 
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Respond {
-    /// Say what responses act with and what they may do, for all nodes
+    /// Configure response integrations and guardrails for all nodes
     Setup(Setup),
-    /// Say which playbook to run for a finding, and why
+    /// Recommend playbooks for a finding, with reasons
     Propose {
-        /// Id of the finding
+        /// Finding ID
         finding: String,
         #[command(flatten)]
         common: Common,
     },
-    /// Show what a playbook would do, and change nothing
+    /// Print a playbook's planned actions without running them
     Plan(Run),
     /// Run a playbook
     Run(Run),
-    /// List runs, the latest first
+    /// List runs, newest first
     List(Common),
-    /// Show a run: its steps, what it did and what it asks
+    /// Show a run's steps, effects and pending questions
     Show(Named),
-    /// Agree to what a run is about to do
+    /// Approve a run's pending action
     Approve(Said),
-    /// Refuse it
+    /// Reject a run's pending action
     Reject(Said),
-    /// Say that a step is done that a run asks a person for
+    /// Mark a manual step as completed
     Done(Said),
-    /// Have an order carried out once more whose outcome is unknown
+    /// Retry an action whose outcome is unknown
     Again(Said),
-    /// Stop a run and undo what it did, also one that has ended
+    /// Stop a run and undo its actions; also works on finished runs
     Undo(Named),
     /// Stop all responses
     StopAll(Common),
-    /// Let responses go on after stop-all
+    /// Resume responses after stop-all
     Resume(Common),
 }
 
 #[derive(Args)]
 pub struct Setup {
-    /// The file, as TOML
+    /// Configuration file in TOML
     #[arg(required_unless_present = "example")]
     file: Option<PathBuf>,
-    /// Print one to begin with
+    /// Print a sample configuration
     #[arg(long)]
     example: bool,
     #[command(flatten)]
@@ -83,14 +82,14 @@ pub struct Setup {
 pub struct Run {
     /// Name of the playbook; its active version is run
     playbook: String,
-    /// Finding that it is for: it gives __address__, __host__, __account__, __finding__, __class__
-    /// and __severity__ to a playbook that declares them as external
+    /// Finding to respond to. It supplies __address__, __host__, __account__, __finding__,
+    /// __class__ and __severity__ to a playbook that declares them as external
     #[arg(long, value_name = "ID")]
     finding: Option<String>,
     /// Value of an external variable (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
     values: Vec<(String, String)>,
-    /// Ask a person before each step that acts
+    /// Require approval before each action
     #[arg(long)]
     approval: bool,
     #[command(flatten)]
@@ -99,7 +98,7 @@ pub struct Run {
 
 #[derive(Args)]
 pub struct Named {
-    /// Id of the run
+    /// Run ID
     run: String,
     #[command(flatten)]
     common: Common,
@@ -107,22 +106,22 @@ pub struct Named {
 
 #[derive(Args)]
 pub struct Said {
-    /// Id of the run
+    /// Run ID
     run: String,
-    /// Question that is answered, if the run asks several
+    /// Question to answer, if the run has several pending
     #[arg(long, value_name = "KEY")]
     question: Option<String>,
-    /// Why
+    /// Reason for the answer
     #[arg(long, default_value = "")]
     reason: String,
-    /// Value that the question asks for (repeatable)
+    /// Value that the question requires (repeatable)
     #[arg(long = "set", value_name = "NAME=VALUE", value_parser = pair)]
     values: Vec<(String, String)>,
     #[command(flatten)]
     common: Common,
 }
 
-/// `address=192.0.2.7` or `__address__=192.0.2.7`.
+/// Parses `address=192.0.2.7` or `__address__=192.0.2.7` into a CACAO variable name and a value.
 pub fn pair(text: &str) -> Result<(String, String), String> {
     let (name, value) = text.split_once('=').ok_or("NAME=VALUE")?;
     let name = match name.starts_with("__") {
@@ -287,7 +286,7 @@ fn shown(run: &Detail) -> String {
     text
 }
 
-/// What a playbook would do, as indented lines.
+/// Formats a playbook's planned steps as indented lines.
 pub fn planned(plan: &Plan) -> String {
     let steps = plan.steps.iter().map(|step| format!("  {}\n", visible(step)));
     let problems = plan.problems.iter().map(|why| format!("  not possible: {}\n", visible(why)));

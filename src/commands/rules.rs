@@ -1,4 +1,4 @@
-//! `watchfire rules`: Sigma rules, their cases, and where they come from.
+//! `watchfire rules`: manages Sigma rules, their sources and their test cases.
 
 mod cases;
 mod explain;
@@ -18,7 +18,6 @@ pub use library::Library;
 pub use shelf::Shelf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Examples:
   watchfire rules list --level high                    what is watched for
@@ -30,21 +29,21 @@ Examples:
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Rules {
-    /// List rules with their level, technique and source, and whether they are on
+    /// List rules with their level, technique, source and on/off state
     List(list::Arguments),
-    /// Run the cases of rules: records that must match them, and records that must not
+    /// Run rule test cases: records that must match and records that must not
     Test(test::Arguments),
-    /// Tell which records of a log a rule matches, or why it matches none
+    /// Show which records in a log match a rule, or why none do
     Explain(explain::Arguments),
-    /// Turn a rule off: it is not reported any more
+    /// Disable a rule
     Off(manage::Switch),
-    /// Turn a rule on again
+    /// Re-enable a rule
     On(manage::Switch),
-    /// Add rules of a folder, an archive or an https address, for all later runs
+    /// Add rules from a directory, an archive or an HTTPS URL for all later runs
     Add(manage::Add),
-    /// Read what was added again, and tell what is new, changed and gone
+    /// Reload added sources and list new, changed and removed rules
     Update(manage::Update),
-    /// Remove what was added
+    /// Remove an added source
     Remove(manage::Remove),
 }
 

@@ -1,4 +1,4 @@
-//! `watchfire send`: sends logs to a cluster, acknowledged at the requested durability.
+//! `watchfire send`: ships logs to a cluster, which acknowledges them at the requested durability.
 
 use crate::dates::Dates;
 use crate::prompt::Output;
@@ -21,7 +21,6 @@ use std::process::ExitCode;
 use std::time::Duration;
 use tokio::sync::watch;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Events go to the nodes that own their entities. An acknowledged event has a stored verdict; the
 durability class says where:
@@ -44,51 +43,52 @@ Exit codes: 0 everything was acknowledged, 1 not everything.";
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Files or folders to send, compressed or not; `-` is standard input
+    /// Files or directories to send, optionally compressed; `-` is standard input
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
-    /// Preferred node, by name or address; others are used while it does not answer
+    /// Preferred node, by name or address; other nodes are used while it is unreachable
     #[arg(long, value_name = "NODE")]
     to: Option<String>,
     /// Durability class of acknowledgements: local, region or global
     #[arg(long, default_value = "local")]
     durability: Durability,
-    /// Name of the source, unique for each log [default: from host, path and first bytes]
+    /// Source name, unique per log [default: derived from the host, path and first bytes]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
-    /// Keep sending as files grow and are rotated, until interrupted. The next run continues where
-    /// this one stopped
+    /// Keep sending as files grow and rotate, until interrupted. The next run resumes where this
+    /// one stopped
     #[arg(long, conflicts_with_all = ["source", "again"])]
     follow: bool,
-    /// Send one log after the other: several times faster for logs of many quiet days, but what
-    /// several of them say of one host is not judged together
+    /// Send the logs one after another: several times faster for sparse logs that span many days,
+    /// but events about one host in different logs are not analyzed together
     #[arg(long, conflicts_with = "follow")]
     one_by_one: bool,
-    /// Send from the beginning; events that the cluster has judged are not counted again
+    /// Send from the beginning; events that the cluster has already analyzed are not counted again
     #[arg(long)]
     again: bool,
-    /// Give up after so many seconds without an acknowledgement; with --follow, only say so
+    /// Give up after this many seconds without an acknowledgement; with --follow, only warn
     #[arg(long, default_value_t = 60, value_name = "SECONDS")]
     patience: u64,
     #[command(flatten)]
     dates: Dates,
-    /// Folder for the acknowledged position of each source [default: $XDG_STATE_HOME/watchfire or
-    /// ~/.local/state/watchfire]
+    /// Directory for the acknowledged position of each source [default: $XDG_STATE_HOME/watchfire
+    /// or ~/.local/state/watchfire]
     #[arg(long, value_name = "DIR")]
     state: Option<PathBuf>,
-    /// Operator's configuration: addresses of some nodes, and a certificate
+    /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
     /// Output format
     #[arg(long, value_enum, default_value_t = Output::Text)]
     output: Output,
-    /// Show no progress line
+    /// Hide the progress bar
     #[arg(long, short)]
     quiet: bool,
 }
 
 impl Arguments {
-    /// What feeds a cluster on this machine: logs, with where they stand noted in `state`.
+    /// Returns the arguments for sending `paths` to a local cluster, with positions stored in
+    /// `state`.
     pub fn feed(
         paths: Vec<PathBuf>,
         durability: Durability,
@@ -113,10 +113,10 @@ impl Arguments {
     }
 }
 
-/// Sends the logs of the arguments to their ends; what could not be sent is reported.
+/// Sends the logs to their end, and reports any that could not be sent.
 pub async fn feed(arguments: &Arguments) -> Result<()> {
     let (places, _) = places(arguments)?;
-    // Nobody stops it but with the process.
+    // Never signalled: only the end of the process stops this.
     let (_stop, stopped) = watch::channel(false);
     all(arguments, places, stopped).await?;
     Ok(())
@@ -137,14 +137,14 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         }
         Ok(code)
     });
-    // A read of a pipe that nobody writes to cannot be called off: its thread is left behind.
+    // A blocking read on an idle pipe cannot be cancelled, so do not wait for its thread.
     runtime.shutdown_background();
     let code = done?;
-    // What is followed may come later.
+    // With `--follow`, a missing file may appear later.
     Ok(if problems && !arguments.follow { ExitCode::from(exit::FAILED) } else { code })
 }
 
-/// What is to be sent, and whether some of it cannot be read, which is told.
+/// Returns the inputs to send, and whether any path was unreadable. Prints each problem.
 fn places(arguments: &Arguments) -> Result<(Vec<(Place, Option<u64>)>, bool)> {
     let (places, problems) = match arguments.follow {
         true => paths::followed(&arguments.paths)?,
@@ -207,12 +207,12 @@ async fn all(
     Ok(if failed { ExitCode::from(exit::FAILED) } else { ExitCode::SUCCESS })
 }
 
-/// What is told of a log.
+/// The result of sending one log.
 struct Told {
     log: Done,
     durability: Durability,
     judged_by: BTreeMap<String, u64>,
-    /// Kinds of records that no rule is about, and how many there are.
+    /// Counts of the record kinds that no rule covers.
     unrecognised: Option<Vec<(String, u64)>>,
 }
 

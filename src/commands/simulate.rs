@@ -18,9 +18,9 @@ use simulations::run::Verdict;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Exit code of `simulate`: an invariant was broken.
+/// Exit code of `simulate` when an invariant was violated.
 const FAIL: u8 = 1;
-/// Exit code of `simulate`: neither a pass nor a failure.
+/// Exit code of `simulate` when the result is inconclusive.
 const INCONCLUSIVE: u8 = 2;
 
 const AFTER: &str = "\
@@ -38,15 +38,15 @@ Exit codes: 0 pass, 1 fail, 2 inconclusive, 3 wrong usage.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Simulate {
-    /// Run an experiment under many seeds
+    /// Run an experiment with many seeds
     Run(Run),
-    /// Replay the run of a report, and show the events before the violation
+    /// Replay the run in a report and show the events before the violation
     Replay(Replay),
-    /// Find the smallest plan that still breaks the same invariant
+    /// Find the smallest plan that still violates the same invariant
     Shrink(Shrink),
-    /// Search for failures for some minutes, with random faults of every kind
+    /// Search for failures with random faults of every kind, for a limited time
     Explore(Explore),
-    /// Mutation test: plant one bug at a time, and count the seeds until it is found
+    /// Mutation test: inject one bug at a time and count the seeds needed to detect it
     Mutants(Mutants),
     /// Check which faults this host supports for real nodes: namespaces, power cuts, clocks
     Probe {
@@ -54,28 +54,28 @@ pub enum Simulate {
         #[arg(long)]
         json: bool,
     },
-    /// List the experiments that come with the program, or print one
+    /// List the built-in experiments, or print one
     List {
-        /// The one to print
+        /// Experiment to print
         name: Option<String>,
     },
 }
 
 #[derive(Args)]
 pub struct Run {
-    /// A file, or the name of an experiment that comes with the program
+    /// An experiment file, or the name of a built-in experiment
     experiment: String,
-    /// Range of seeds, inclusive [default: that of the experiment]
+    /// Inclusive range of seeds [default: the experiment's range]
     #[arg(long, value_name = "FROM..TO", value_parser = seeds)]
     seeds: Option<Seeds>,
-    /// World to run in: virtual, in-process, processes (real nodes in network namespaces, one run
-    /// at a time, as root on Linux), or all, one after the other [default: that of the experiment]
+    /// World to run in: virtual, in-process, processes (real nodes in network namespaces; one run
+    /// at a time, as root on Linux), or all of them in turn [default: the experiment's world]
     #[arg(long, value_parser = world)]
     world: Option<World>,
-    /// Keep the folders of real nodes, with their logs, if a run does not pass
+    /// Keep the directories and logs of real nodes if a run does not pass
     #[arg(long)]
     keep: bool,
-    /// Older program that real nodes run until a fault of kind `upgrade` replaces it with this one
+    /// Older binary that real nodes run until an `upgrade` fault replaces it with this one
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
     #[command(flatten)]
@@ -87,7 +87,7 @@ pub struct Explore {
     /// Duration in minutes
     #[arg(long, default_value_t = 10.0)]
     minutes: f64,
-    /// The first seed [default: 1]
+    /// First seed [default: 1]
     #[arg(long, default_value_t = 1, hide_default_value = true)]
     from: u64,
     /// World to run in: virtual or in-process
@@ -99,19 +99,20 @@ pub struct Explore {
 
 #[derive(Args, Clone)]
 pub struct Output {
-    /// Folder for reports, created if it does not exist
+    /// Directory for reports, created if it does not exist
     #[arg(long, value_name = "FOLDER", default_value = "simulate-reports")]
     out: PathBuf,
     /// Print the result as JSON
     #[arg(long)]
     json: bool,
-    /// Write the trace hash of each seed; the file is the same for every run and build of a version
+    /// Write the trace hash of each seed; the file is identical across runs and builds of one
+    /// version
     #[arg(long, value_name = "FILE")]
     traces: Option<PathBuf>,
-    /// Number of threads [default: one for each processor]
+    /// Number of threads [default: one per CPU]
     #[arg(long, default_value_t = 0, hide_default_value = true)]
     threads: usize,
-    /// Work for a node, which reads how far it is
+    /// Run as a node's background job and print progress for it to read
     #[arg(long, hide = true)]
     beside: bool,
 }
@@ -125,9 +126,9 @@ impl Output {
 
 #[derive(Args)]
 pub struct Replay {
-    /// JSON report of `run`
+    /// JSON report written by `run`
     report: PathBuf,
-    /// Stop at this time instead of the violation: 41.203s
+    /// Stop at this time, such as 41.203s, instead of at the violation
     #[arg(long, value_name = "TIME", value_parser = time)]
     until: Option<u64>,
     /// Step through the events: Enter shows the next one
@@ -136,23 +137,23 @@ pub struct Replay {
     /// Number of events to show before the stop
     #[arg(long, default_value_t = 30)]
     last: usize,
-    /// Older program, as for `run`
+    /// Older binary, as for `run`
     #[arg(long, value_name = "PROGRAM")]
     upgrade_from: Option<PathBuf>,
-    /// Work for a node
+    /// Run as a node's background job
     #[arg(long, hide = true)]
     beside: bool,
 }
 
 #[derive(Args)]
 pub struct Shrink {
-    /// JSON report of `run`
+    /// JSON report written by `run`
     report: PathBuf,
     /// Maximum number of runs
     #[arg(long, default_value_t = 500)]
     runs: u64,
-    /// Output file for the report of the smallest run, as .json; the experiment is written beside
-    /// it, as .toml [default: beside the report]
+    /// Output file for the JSON report of the smallest run; the experiment is written next to it as
+    /// .toml [default: next to the input report]
     #[arg(long, value_name = "FILE")]
     out: Option<PathBuf>,
 }
@@ -162,7 +163,7 @@ pub struct Mutants {
     /// Only bugs whose name contains this text
     #[arg(default_value = "")]
     name: String,
-    /// Maximum number of seeds for each bug [default: by the class of the bug]
+    /// Maximum number of seeds per bug [default: depends on the bug's class]
     #[arg(long)]
     seeds: Option<u64>,
     /// Also shrink the first failure of each bug
@@ -204,7 +205,8 @@ fn list(name: Option<&str>) -> Result<Verdict> {
     Ok(Verdict::Pass)
 }
 
-/// Experiments that a node may run for people: those that need no real nodes.
+/// Returns the experiments that users may start through a node, which are those that need no real
+/// nodes.
 pub fn simulated() -> Vec<Known> {
     let parsed = library::EXPERIMENTS.iter().filter_map(|(_, text)| Experiment::parse(text).ok());
     let worlds = |world| match world {
@@ -216,7 +218,7 @@ pub fn simulated() -> Vec<Known> {
     all.filter(|known| !known.worlds.is_empty()).collect()
 }
 
-/// The experiment of a file, or of a name.
+/// Loads an experiment from a file or by built-in name.
 fn experiment(given: &str) -> Result<Experiment> {
     let text = match library::named(given) {
         Some(text) if !Path::new(given).exists() => text.to_owned(),

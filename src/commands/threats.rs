@@ -1,4 +1,4 @@
-//! `watchfire threats`: lists and triages the threats of a cluster, or the findings of `detect`.
+//! `watchfire threats`: lists and triages the findings of a cluster or of `detect`.
 
 mod shown;
 
@@ -18,7 +18,6 @@ use std::process::ExitCode;
 use text::number;
 use threat::{Classification, Severity};
 
-/// What the help ends with.
 const AFTER: &str = "\
 A threat is the record of one kind of attack about one entity in one hour; its OCSF form is a
 finding. Threats are replicated to all nodes, so any node can answer, even one that is cut off.
@@ -39,13 +38,13 @@ Exit codes: 0 done, 1 failed, or no node answers.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Threats {
-    /// List threats, the most severe and latest first
+    /// List findings, most severe and most recent first
     List(List),
-    /// Show all details of a threat
+    /// Show all details of a finding
     Show(Show),
-    /// Group open threats into incidents: what happened, and what to do next
+    /// Group open findings into incidents, with recommended actions
     Incidents(Incidents),
-    /// Set status, assignee, classification or severity of a threat
+    /// Set a finding's status, assignee, classification or severity
     #[command(after_help = SET)]
     Set(Set),
 }
@@ -67,17 +66,17 @@ pub struct Common {
     output: Output,
 }
 
-/// Which findings are meant: those of a cluster, or those in a state of `detect`.
+/// Selects the findings of a cluster or those in a state directory of `detect`.
 #[derive(Args)]
 pub struct Place {
-    /// Operator's configuration: addresses of some nodes, and a certificate
+    /// Operator configuration with node addresses and a certificate
     #[arg(long, value_name = "FILE", default_value = "watchfire-cluster/operator.toml")]
     cluster: PathBuf,
-    /// Query this node [default: the first that answers]
+    /// Query this node [default: the first that responds]
     #[arg(long, value_name = "NAME")]
     node: Option<String>,
-    /// Use the findings of `watchfire detect` instead of a cluster: from this state folder, or the
-    /// default one
+    /// Use the findings of `watchfire detect` instead of a cluster's, from this state directory or
+    /// the default one
     #[arg(long, value_name = "DIR", conflicts_with_all = ["cluster", "node"])]
     #[arg(num_args = 0..=1, require_equals = true)]
     state: Option<Option<PathBuf>>,
@@ -92,7 +91,8 @@ impl Place {
     }
 }
 
-/// The findings of a cluster, or those in a state of `detect` if none is named.
+/// Opens the findings of `cluster`, or those in the state directory of `detect` if no cluster is
+/// given.
 pub async fn findings(cluster: Option<&Path>, state: Option<PathBuf>) -> Result<Findings> {
     match cluster {
         Some(config) => Ok(Findings::in_cluster(config, None).await?),
@@ -114,20 +114,20 @@ pub struct List {
     /// Minimum severity: informational, low, medium, high or critical
     #[arg(long, value_name = "LEVEL", value_parser = severity)]
     severity: Option<Severity>,
-    /// Only threats that are not closed
+    /// Only findings that are not closed
     #[arg(long)]
     open: bool,
-    /// Only threats whose host or account contains this text
+    /// Only findings whose host or account contains this text
     #[arg(long, value_name = "TEXT")]
     entity: Option<String>,
-    /// Maximum number of threats
+    /// Maximum number of findings
     #[arg(long, value_name = "N", default_value_t = 50)]
     limit: u32,
     #[command(flatten)]
     common: Common,
 }
 
-/// Incidents on a page of text.
+/// Default number of incidents per page of text output.
 const PAGE: usize = 50;
 
 #[derive(Args)]
@@ -144,7 +144,7 @@ pub struct Incidents {
 
 #[derive(Args)]
 pub struct Show {
-    /// Id of the threat, or its first six digits or more
+    /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
     id: String,
     #[command(flatten)]
@@ -177,33 +177,33 @@ enum ClassificationArg {
 #[command(group = ArgGroup::new("said").required(true).multiple(true)
     .args(["status", "assignee", "unassign", "classification", "severity"]))]
 pub struct Set {
-    /// Id of the threat, or its first six digits or more
+    /// Finding ID, or a prefix of at least six digits
     #[arg(value_name = "ID")]
     id: String,
     /// Status of the investigation
     #[arg(long, value_enum)]
     status: Option<StatusArg>,
-    /// Assign the threat to an analyst
+    /// Assign the finding to an analyst
     #[arg(long, value_name = "NAME", conflicts_with = "unassign")]
     #[arg(value_parser = clap::builder::NonEmptyStringValueParser::new())]
     assignee: Option<String>,
     /// Remove the assignee
     #[arg(long)]
     unassign: bool,
-    /// Classify the threat as a true or false positive; models learn from it
+    /// Classify the finding as a true or false positive; the models learn from it
     #[arg(long, value_enum)]
     classification: Option<ClassificationArg>,
-    /// Override the severity of the verdicts; `none` removes the override
+    /// Override the detected severity; `none` removes the override
     #[arg(long, value_name = "LEVEL", value_parser = severity_or_none)]
     severity: Option<SeverityArg>,
-    /// Show what would change, and change nothing
+    /// Print the planned changes without applying them
     #[arg(long)]
     plan: bool,
     #[command(flatten)]
     common: Common,
 }
 
-/// A severity, or that there is none.
+/// A severity override, where `None` removes the override.
 #[derive(Clone, Copy)]
 struct SeverityArg(Option<Severity>);
 

@@ -8,7 +8,6 @@ use learning::{CLASS_MIN_ROWS, Settings};
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Training needs at least 2,000 benign rows. The same logs and seed give the same file.
 
@@ -19,16 +18,16 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Known-good logs: files or folders, compressed or not
+    /// Known-good logs: files or directories, optionally compressed
     #[arg(required = true, value_name = "PATH")]
     paths: Vec<PathBuf>,
     /// Output file for the bundle
     #[arg(long, value_name = "FILE")]
     output: PathBuf,
-    /// Seed of training: the same logs and seed give the same bytes
+    /// Training seed: the same logs and seed give an identical bundle
     #[arg(long, default_value_t = 0)]
     seed: u64,
-    /// Version of the bundle
+    /// Version number of the bundle
     #[arg(long, default_value_t = 1)]
     version: u32,
     #[command(flatten)]

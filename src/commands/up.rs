@@ -1,4 +1,4 @@
-//! `watchfire up`: a test cluster on this machine, one process for each node.
+//! `watchfire up`: runs a local test cluster with one process per node.
 
 mod readiness;
 mod settings;
@@ -22,19 +22,17 @@ use std::time::Duration;
 use store::Lock;
 use tokio::process::{Child, Command};
 
-/// The cluster's name.
 const CLUSTER: &str = "dev";
 
-/// How long a node may take to end.
+/// Time that a node may take to shut down before it is killed.
 const END_TIME: Duration = Duration::from_secs(5);
 
-/// Nodes at most: each is a process.
+/// Maximum number of nodes. Each is a separate process.
 const NODES: usize = 64;
 
-/// Certificates of a cluster for trying.
+/// Validity of the test cluster's certificates.
 const LIFE: Duration = Duration::from_secs(365 * 24 * 3600);
 
-/// What the help ends with.
 const AFTER: &str = "\
 Creates a folder with a certificate authority, certificates, configurations and state, and runs a
 process for each node on loopback addresses until Ctrl-C. With the same folder, the next run resumes
@@ -51,24 +49,24 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Regions, separated by commas
+    /// Comma-separated region names
     #[arg(long, value_delimiter = ',', default_value = "eu,us,ap")]
     regions: Vec<String>,
-    /// Nodes in each region
+    /// Number of nodes per region
     #[arg(long, default_value_t = 1)]
     #[arg(value_parser = clap::value_parser!(u64).range(1..=NODES as u64))]
     nodes: u64,
-    /// Simulated round trip between regions, such as 80ms
+    /// Simulated round-trip time between regions, such as 80ms
     #[arg(long, value_name = "TIME", default_value = "0ms", value_parser = milliseconds)]
     wan: u64,
-    /// Folder of the cluster
+    /// Directory of the cluster
     #[arg(long, value_name = "DIR", default_value = "watchfire-cluster")]
     folder: PathBuf,
-    /// Port of the first node; the others follow
+    /// Port of the first node; the others use the following ports
     #[arg(long, default_value_t = 7800)]
     port: u16,
-    /// Log or folder of logs to send to the cluster once it is ready, as `watchfire send` does
-    /// (repeatable). `generate` generates a day of logs with attacks. The next run resumes the feed
+    /// Log file or directory to send to the cluster once it is ready, as with `watchfire send`
+    /// (repeatable). `generate` creates a day of logs with attacks. The next run resumes the feed
     #[arg(long, value_name = "PATH|generate")]
     feed: Vec<PathBuf>,
     /// Durability class of the feed: local, region or global
@@ -85,14 +83,14 @@ fn milliseconds(text: &str) -> Result<u64, String> {
     if ms > 1_000 { Err("at most 1000ms".into()) } else { Ok(ms) }
 }
 
-/// A node to start.
+/// The configuration and state of a node to start.
 struct Planned {
     name: String,
     region: String,
     address: String,
     votes: bool,
     data: PathBuf,
-    /// Whether it was given an id in an earlier run.
+    /// Whether the node received an ID in an earlier run.
     has_state: bool,
     is_running: bool,
 }
@@ -106,7 +104,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
         for (at, node) in nodes.iter().enumerate() {
             children.push(start(arguments, node, fresh && at == 0)?);
         }
-        // One for all of the time: a signal that comes between two would be lost.
+        // Use one future throughout, because a signal that arrives between two would be lost.
         let mut stop = Box::pin(crate::commands::detect::stop_signal());
         let folder = &arguments.folder;
         let told = tokio::select! {
@@ -135,7 +133,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     })
 }
 
-/// The nodes, the first of each region first: they vote, and others join by them.
+/// Plans the nodes, starting with the first of each region. Those are the voters and seeds.
 fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
     let (regions, each) = (&arguments.regions, arguments.nodes as usize);
     let count = regions.len() * each;
@@ -145,7 +143,7 @@ fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
     if usize::from(arguments.port) + count > usize::from(u16::MAX) {
         bail!("there are fewer than {count} ports from {} on", arguments.port);
     }
-    // An odd number of voters; each region has one, if there are as many regions.
+    // Use an odd number of voters, in different regions where possible.
     let voters = [1, 3, 5].into_iter().rfind(|v| *v <= count.min(regions.len().max(3)));
     let order = (1..=each).flat_map(|i| regions.iter().map(move |region| (region, i)));
     let node = |(at, (region, i)): (usize, (&String, usize))| Planned {
@@ -160,7 +158,7 @@ fn planned(arguments: &Arguments) -> Result<Vec<Planned>> {
     Ok(order.enumerate().map(node).collect())
 }
 
-/// Takes the folder for this process: what runs there keeps its configurations.
+/// Locks the directory, so that a second `up` cannot change the configuration of a running cluster.
 fn hold(folder: &Path) -> Result<Lock> {
     std::fs::create_dir_all(folder).with_context(|| folder.display().to_string())?;
     Lock::take(&folder.join("up")).map_err(|error| match error {
@@ -173,7 +171,7 @@ fn hold(folder: &Path) -> Result<Lock> {
     })
 }
 
-/// Writes what is not there yet. Says whether the cluster is new.
+/// Creates any missing certificates and configurations. Returns whether the cluster is new.
 fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
     let folder = &arguments.folder;
     if !folder.join("ca.key").exists() {
@@ -201,7 +199,7 @@ fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
             listen: node.address.clone(),
             advertise: None,
             data: node.name.clone().into(),
-            // The first has some, too: after the loss of its disk it joins anew.
+            // The first node needs seeds too, so that it can rejoin after losing its disk.
             seeds: voters.iter().filter(|v| **v != node.address).cloned().collect(),
             votes: node.votes,
             profile: profile.into(),
@@ -209,14 +207,15 @@ fn prepare(arguments: &Arguments, nodes: &mut [Planned]) -> Result<bool> {
         };
         let name = format!("{}.toml", node.name);
         settings.update(&name, &template.text())?;
-        // The file decides, since the user may have edited it. The node reports its errors.
+        // The file takes precedence, since the user may have edited it. The node reports any errors
+        // in it.
         if let Ok(config) = node_config(&folder.join(name)) {
             let address = config.advertise.unwrap_or(config.listen);
             (node.address, node.votes, node.data) = (address, config.votes, config.data);
         }
         node.has_state = node.data.join("node.json").exists();
     }
-    // A first node that has lost its state belongs to the cluster of the others all the same.
+    // If any node has state, the cluster exists, even if the first node has lost its own.
     Ok(!nodes.iter().any(|node| node.has_state))
 }
 
@@ -224,13 +223,14 @@ fn log_path(folder: &Path, node: &Planned) -> PathBuf {
     folder.join(format!("{}.log", node.name))
 }
 
-/// What a log ends with.
+/// Returns the last line of a log file.
 fn last_line(log: &Path) -> String {
     let text = std::fs::read_to_string(log).unwrap_or_default();
     text.lines().next_back().unwrap_or("its log is empty").to_owned()
 }
 
-/// Starts a node's process. It ends when this one does, whatever ends it: its standard input ends.
+/// Starts a node process. The node exits when its standard input closes, so it ends with this
+/// process however that ends.
 fn start(arguments: &Arguments, node: &Planned, founds: bool) -> Result<Child> {
     let folder = &arguments.folder;
     let path = log_path(folder, node);
@@ -255,7 +255,8 @@ async fn print_status(folder: &Path) {
     }
 }
 
-/// Feeds the cluster, which goes on whatever comes of it.
+/// Sends the `--feed` logs and then waits forever, so that the cluster keeps running even if
+/// sending fails.
 async fn feed(arguments: &Arguments) -> Infallible {
     if !arguments.feed.is_empty()
         && let Err(error) = fed(arguments).await
@@ -279,7 +280,7 @@ async fn fed(arguments: &Arguments) -> Result<()> {
     send::feed(&sending).await
 }
 
-/// Makes a day, so that it is there whole or not at all.
+/// Generates a sample day into `dir` atomically.
 fn day(folder: &Path) -> Result<()> {
     let parts = folder.with_extension("new");
     if parts.exists() {
@@ -311,7 +312,8 @@ fn next(arguments: &Arguments) {
     println!("Logs and state are in {}. Ctrl-C stops all nodes.", folder.display());
 }
 
-/// Says where the API is, and how the first administrator gets in.
+/// Prints the console URL, with a sign-in link for the first administrator if there are no users
+/// yet.
 async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
     let cluster = Cluster::open(&arguments.folder.join("operator.toml"))?;
     let Some(url) = nodes
@@ -331,7 +333,8 @@ async fn sign_in(arguments: &Arguments, nodes: &[Planned]) -> Result<()> {
     Ok(())
 }
 
-/// Waits for a signal, and says which node ends meanwhile: the others go on.
+/// Waits for a stop signal, reporting any node that exits in the meantime. The other nodes keep
+/// running.
 async fn watch(
     folder: &Path,
     nodes: &[Planned],
@@ -354,18 +357,18 @@ async fn watch(
     }
 }
 
-/// Stops all nodes, and kills those that do not end in time.
+/// Stops all nodes, killing any that do not exit in time.
 async fn end(mut children: Vec<Child>) {
     for child in &mut children {
         drop(child.stdin.take());
     }
     for child in &mut children {
-        // Nothing more can be done about a process that cannot be killed.
+        // There is no remedy for a process that cannot be killed.
         let _ = stop(child).await;
     }
 }
 
-/// Stops a node, and kills it if it does not end in time.
+/// Stops a node, killing it if it does not exit in time.
 async fn stop(child: &mut Child) -> std::io::Result<()> {
     drop(child.stdin.take());
     match tokio::time::timeout(END_TIME, child.wait()).await {

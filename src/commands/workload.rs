@@ -1,4 +1,4 @@
-//! `watchfire workload`: lists workloads with their owners, and moves them.
+//! `watchfire workload`: lists workloads and their owners, and moves workloads between nodes.
 
 use crate::commands::region::{show_moved, show_plan, unreachable};
 use crate::prompt::{Common, Output, print, print_json};
@@ -7,7 +7,6 @@ use clap::{Args, Subcommand};
 use serde_json::json;
 use std::process::ExitCode;
 
-/// What the help ends with.
 const AFTER: &str = "\
 A workload is a part of all entities; one node owns it and judges their events. The owner is active
 while it holds a lease. Each change of owner raises the epoch, by which nodes refuse messages of
@@ -23,7 +22,7 @@ Exit codes: 0 done, 1 failed, or a workload has no active owner.";
 #[derive(Subcommand)]
 #[command(after_help = AFTER)]
 pub enum Workload {
-    /// List workloads with home, owner and epoch, and whether the owner is active
+    /// List workloads with their home region, owner and epoch, and whether the owner is active
     List(Common),
     /// Move a workload to a node, whose region becomes its home
     Move(Move),
@@ -31,12 +30,12 @@ pub enum Workload {
 
 #[derive(Args)]
 pub struct Move {
-    /// Number of the workload
+    /// Workload number
     workload: u32,
     /// Name of the new owner
     #[arg(long, value_name = "NODE")]
     to: String,
-    /// Show each step, and change nothing
+    /// Show each step without changing anything
     #[arg(long)]
     plan: bool,
     #[command(flatten)]

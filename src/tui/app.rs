@@ -1,4 +1,4 @@
-//! What the console shows and how keys change it, without a terminal.
+//! The console's state and key handling, independent of the terminal.
 
 use super::live::{Asked, Told};
 use super::rows::{Mark, PAGES, Row, headline, rows};
@@ -9,49 +9,48 @@ use ratatui::crossterm::event::{KeyCode, KeyEvent, KeyModifiers};
 use std::time::Instant;
 use threat::{Classification, Incident, ThreatId};
 
-/// Lines that a page key moves by.
+/// Lines scrolled by PageUp and PageDown.
 const PAGE: isize = 10;
 
-/// What a key asks for that is not done here.
+/// An effect of a key press that the event loop carries out.
 pub enum Wish {
-    /// To leave.
     Quit,
-    /// Something of the cluster.
+    /// Send a request to the cluster.
     Ask(Asked),
-    /// To go through a recording.
+    /// Navigate the recording.
     Time(Step),
 }
 
-/// An incident that is read.
+/// The detail view of an incident.
 pub struct Open {
     pub id: String,
     pub lines: Vec<String>,
-    /// The first line that is shown.
+    /// Index of the first visible line.
     pub from: usize,
 }
 
-/// The console.
+/// The console's UI state.
 pub struct App {
     pub page: usize,
-    /// What is shown, and since when it was known.
+    /// The snapshot on display. `updated_at` is the time at which it arrived.
     pub seen: Seen,
     pub since: Option<Instant>,
     pub headline: (Mark, String),
     pub header: String,
     pub rows: Vec<Row>,
-    /// The chosen line of each page.
+    /// The selected row of each page.
     at: [usize; PAGES.len()],
     pub filter: String,
     pub typing: bool,
     pub open: Option<Open>,
     pub help: bool,
     pub held: bool,
-    /// What became of the last change.
+    /// The outcome of the last change.
     pub note: String,
     pub replays: bool,
-    /// Findings of the last change, to take it back.
+    /// The findings affected by the last change, for undo.
     last: Vec<ThreatId>,
-    /// Whether that change added exceptions.
+    /// Whether the last change added exceptions.
     excepted: bool,
 }
 
@@ -77,7 +76,7 @@ impl App {
         }
     }
 
-    /// Shows another look at the cluster, unless what is shown is held.
+    /// Displays a new snapshot, unless the display is paused.
     pub fn take(&mut self, seen: Seen) {
         if self.held {
             return;
@@ -87,7 +86,7 @@ impl App {
         self.list();
     }
 
-    /// Takes an answer.
+    /// Applies a response from the cluster.
     pub fn hear(&mut self, told: Told) {
         match told {
             Told::Done(words) => self.note = words,
@@ -102,12 +101,13 @@ impl App {
         }
     }
 
-    /// The chosen line.
+    /// Returns the index of the selected row.
     pub fn chosen(&self) -> usize {
         self.at[self.page].min(self.rows.len().saturating_sub(1))
     }
 
-    /// Lists the page anew; the same incident stays chosen, wherever it went.
+    /// Rebuilds the rows of the current page. The selection follows its incident if the order
+    /// changes.
     fn list(&mut self) {
         let chosen = self.rows.get(self.chosen()).and_then(|row| row.incident.clone());
         let (header, mut all) = rows(&self.seen, self.page);
@@ -136,7 +136,7 @@ impl App {
         self.at[self.page] = self.chosen().saturating_add_signed(lines).min(last);
     }
 
-    /// The incident that is read, or chosen.
+    /// Returns the open incident, or else the selected one.
     fn incident(&self) -> Option<&Incident> {
         let row = self.rows.get(self.chosen()).and_then(|row| row.incident.as_ref());
         let id = self.open.as_ref().map(|open| &open.id).or(row)?;
@@ -183,7 +183,7 @@ impl App {
         Some(Wish::Ask(Asked::Expect(self.last.clone(), true, then.into())))
     }
 
-    /// Does what a key is for.
+    /// Handles a key press.
     pub fn key(&mut self, key: KeyEvent) -> Option<Wish> {
         if key.modifiers.contains(KeyModifiers::CONTROL) {
             return (key.code == KeyCode::Char('c')).then_some(Wish::Quit);
@@ -235,7 +235,7 @@ impl App {
         None
     }
 
-    /// A key while the filter is typed.
+    /// Handles a key press while the filter is being edited.
     fn letter(&mut self, code: KeyCode) {
         match code {
             KeyCode::Char(letter) => self.filter.push(letter),
@@ -251,7 +251,7 @@ impl App {
     }
 }
 
-/// What is known of an incident without asking.
+/// Returns the lines of an incident's detail view that need no request to the cluster.
 fn heading(incident: Option<&Incident>) -> Vec<String> {
     let Some(it) = incident else { return Vec::new() };
     let visible = text::visible;

@@ -1,4 +1,4 @@
-//! The console on a terminal of 80 by 24 or more.
+//! Renders the console on a terminal of at least 80 x 24 characters.
 
 use super::app::App;
 use super::rows::{Mark, PAGES};
@@ -8,10 +8,10 @@ use ratatui::style::{Color, Modifier, Style, Stylize as _};
 use ratatui::text::{Line, Span, Text};
 use ratatui::widgets::{Paragraph, Wrap};
 
-/// Age in seconds after which what is shown is called old.
+/// Age in seconds from which a snapshot is marked as stale.
 const OLD: u64 = 3;
 
-/// All keys.
+/// The key reference.
 const KEYS: &str = "\
 1 to 6, Tab     overview, threats, actors, cluster, models, audit log
 j k, arrows     one line; PageUp and PageDown ten; g and G to the ends
@@ -62,7 +62,7 @@ pub fn draw(frame: &mut Frame<'_>, app: &mut App) {
     frame.render_widget(Line::from(status(app)).dim(), foot);
 }
 
-/// The pages, and the two lights.
+/// Renders the page tabs and the serving and durability indicators.
 fn tabs(app: &App) -> Line<'_> {
     let mut spans = Vec::new();
     for (number, name) in PAGES.iter().enumerate() {
@@ -84,7 +84,7 @@ fn tabs(app: &App) -> Line<'_> {
     Line::from(spans)
 }
 
-/// The lines around the chosen one: however many there are, only these are drawn.
+/// Renders only the rows that are visible around the selection, however long the list is.
 fn list(frame: &mut Frame<'_>, app: &App, area: Rect) {
     let (height, chosen) = (usize::from(area.height), app.chosen());
     let from = chosen.saturating_sub(height.saturating_sub(1));
@@ -180,7 +180,7 @@ mod tests {
             shown(&mut app)
         );
         press(&mut app, KeyCode::Down);
-        // What is chosen stays so when others come before it.
+        // The selection follows its incident when others are inserted before it.
         let mut more = seen();
         let mut other = more.incidents[0].clone();
         other.id = "i3".into();

@@ -1,4 +1,4 @@
-//! The cluster that is shown: looked at again and again, and asked, beside the terminal.
+//! A background client that polls the cluster for snapshots and executes the UI's requests.
 
 use super::seen::Seen;
 use admin::{Cluster, Error, Findings};
@@ -17,37 +17,38 @@ use tokio::runtime::Runtime;
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::time::sleep;
 
-/// What the cluster is asked for.
+/// A request from the UI to the cluster.
 pub enum Asked {
-    /// Why a finding was reported.
+    /// Explain a finding.
     Reasons(ThreatId),
-    /// To store what an analyst says of findings.
+    /// Apply a triage update to findings. The string describes the update for the status line.
     Say(Vec<ThreatId>, Said, &'static str),
-    /// To add the exceptions for findings or to remove them, and then to go on.
+    /// Add (`true`) or remove the exceptions for findings, then execute the nested request.
     Expect(Vec<ThreatId>, bool, Box<Asked>),
 }
 
-/// What it answers.
+/// The response to a [`ConsoleRequest`].
 pub enum Told {
-    /// Why a finding was reported, in words.
+    /// The rendered explanation of a finding.
     Reasons(ThreatId, String),
-    /// What became of a change.
+    /// The outcome of a change.
     Done(String),
 }
 
-/// A cluster that is looked at.
+/// A handle to the background task that polls the cluster.
 pub struct Live {
     seen: Receiver<Seen>,
     told: Receiver<Told>,
     asks: UnboundedSender<Asked>,
-    // Ends what runs in it.
+    // Dropping the runtime stops the task.
     _runtime: Runtime,
 }
 
 impl Live {
-    /// Looks at a cluster as often as that, until it is dropped.
+    /// Polls the cluster at the given interval until the handle is dropped.
     pub fn start(config: &Path, every: Duration) -> Result<Self> {
-        // What is wrong with the file is told at once; nodes may come and go.
+        // Report configuration errors immediately. Unreachable nodes are tolerated, since they may
+        // come back.
         let cluster = Cluster::open(config)?;
         let runtime = crate::runtime()?;
         let (seeing, seen) = mpsc::channel();
@@ -58,19 +59,19 @@ impl Live {
         Ok(Self { seen, told, asks, _runtime: runtime })
     }
 
-    /// The next look, if there was one.
+    /// Returns the next snapshot, if one has arrived.
     pub fn seen(&self) -> Option<Seen> {
         self.seen.try_recv().ok()
     }
 
-    /// The next answer, if one came.
+    /// Returns the next response, if one has arrived.
     pub fn told(&self) -> Option<Told> {
         self.told.try_recv().ok()
     }
 
-    /// Asks for something: the answer comes later.
+    /// Queues a request. The response arrives asynchronously.
     pub fn ask(&self, asked: Asked) {
-        // It is only closed when the terminal is.
+        // The channel closes only when the console exits.
         let _closed = self.asks.send(asked).is_err();
     }
 }
@@ -89,7 +90,7 @@ async fn follow(
 ) {
     let clock = SystemClock::start();
     loop {
-        // Whichever node answers: the one before may be gone.
+        // Reconnect every time, because the previous node may be down.
         let findings = Findings::in_cluster(&config, None).await;
         let seen = match &findings {
             Ok(findings) => Seen::look(findings, &cluster, clock.wall()).await,

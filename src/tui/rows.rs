@@ -1,30 +1,29 @@
-//! What each page of the console lists, line by line.
+//! Builds the rows of each console page.
 
 use super::seen::Seen;
 use crate::commands::actors::{HEADER, columns};
 use text::{plural, time, visible};
 use threat::{Incident, Severity, Timestamp};
 
-/// The pages, by the number of their key.
+/// Page titles, in the order of their number keys.
 pub const PAGES: [&str; 6] = ["Overview", "Threats", "Actors", "Cluster", "Models", "Audit"];
 
-/// How a line is meant; it stands in its words, too.
+/// The urgency of a row. It sets the color, but the row's text conveys it too.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Mark {
-    /// As it should be.
     Fine,
-    /// To be looked at some time.
+    /// Needs attention eventually.
     Warning,
-    /// To be looked at now.
+    /// Needs attention now.
     Bad,
 }
 
-/// A line of a list.
+/// One row of a page.
 #[derive(Clone, Debug)]
 pub struct Row {
     pub mark: Mark,
     pub text: String,
-    /// The id of the incident that it is about.
+    /// The ID of the incident that the row describes.
     pub incident: Option<String>,
 }
 
@@ -34,7 +33,7 @@ impl Row {
     }
 }
 
-/// What a page lists, with the heading of its columns.
+/// Returns the column header and the rows of a page.
 pub fn rows(seen: &Seen, page: usize) -> (String, Vec<Row>) {
     match page {
         0 => ("what needs a person, the most urgent first".into(), needs(seen)),
@@ -55,7 +54,7 @@ pub fn rows(seen: &Seen, page: usize) -> (String, Vec<Row>) {
     }
 }
 
-/// What is wrong, or needs a person, in a sentence.
+/// Summarizes the number of items that need attention.
 pub fn headline(seen: &Seen) -> (Mark, String) {
     let all = needs(seen);
     let count = |mark| all.iter().filter(|row| row.mark == mark).count() as u64;
@@ -70,7 +69,7 @@ pub fn headline(seen: &Seen) -> (Mark, String) {
     }
 }
 
-/// One queue: faults of the cluster, and incidents that nobody works on.
+/// Returns cluster faults and untriaged incidents as one queue, most urgent first.
 fn needs(seen: &Seen) -> Vec<Row> {
     let mut all: Vec<Row> =
         seen.missing.iter().map(|why| Row::new(Mark::Bad, why.clone())).collect();
@@ -91,7 +90,7 @@ fn needs(seen: &Seen) -> Vec<Row> {
     all
 }
 
-/// Where the work on an incident stands: as far as on any of its threats.
+/// Returns an incident's triage status: the first status other than `open` among its findings.
 fn state<'a>(seen: &'a Seen, incident: &Incident) -> &'a str {
     let known = incident.threats.iter().filter_map(|id| seen.handled.get(id));
     known.map(String::as_str).find(|state| *state != "open").unwrap_or("open")
@@ -108,19 +107,19 @@ fn incident(seen: &Seen, it: &Incident) -> Row {
     Row { mark, text, incident: Some(it.id.to_string()) }
 }
 
-/// A time without its year and seconds.
+/// Formats a time without the year and seconds.
 fn short(at: Timestamp) -> String {
     time(at).get(5..16).map_or_else(String::new, |time| time.replace('T', " "))
 }
 
-/// Those that are not up first, then the tree of each node.
+/// Lists the actors that are not up, followed by each node's supervision tree.
 fn actors(seen: &Seen) -> Vec<Row> {
     let (mut odd, mut all) = (Vec::new(), Vec::new());
     for node in &seen.actors {
         let actors = match &node.actors {
             Ok(actors) => actors,
             Err(why) => {
-                // That a node is silent is told once.
+                // An unreachable node is flagged only once, in its own row.
                 let is_silent =
                     seen.nodes.iter().any(|it| it.name == node.node && it.role.is_empty());
                 let mark = if is_silent { Mark::Fine } else { Mark::Bad };

@@ -1,4 +1,4 @@
-//! A cluster at one moment, as far as the console shows it.
+//! A point-in-time snapshot of the cluster state that the console displays.
 
 use admin::actor_admin::message::{HealthView, NodeActors};
 use admin::{Answers, Cluster, Error, Findings, RegionStatus, Rollouts};
@@ -10,77 +10,74 @@ use std::collections::BTreeMap;
 use text::time;
 use threat::{Incident, ThreatId, Timestamp};
 
-/// Entries of the audit log that are shown.
+/// Maximum number of audit entries shown.
 const ENTRIES: usize = 200;
 
-/// Everything that is shown.
+/// All data on the console's pages at one point in time.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Seen {
-    /// When it was.
+    /// The formatted time of the snapshot.
     pub at: String,
-    /// The nodes.
     pub nodes: Vec<Node>,
-    /// The regions.
     pub regions: Vec<Region>,
-    /// Open incidents, the most severe first.
+    /// Open incidents, most severe first.
     pub incidents: Vec<Incident>,
-    /// Where the work on threats stands that somebody has looked at, in words.
+    /// The status of each finding that has been triaged.
     pub handled: BTreeMap<ThreatId, String>,
-    /// Actors by node.
+    /// The actors of each node.
     pub actors: Vec<NodeActors>,
-    /// Bundles of models.
     pub bundles: Vec<Bundle>,
-    /// The latest of the audit log, the newest first.
+    /// The latest audit entries, newest first.
     pub audit: Vec<Line>,
-    /// What could not be seen, and why.
+    /// An error message for each part that could not be fetched.
     pub missing: Vec<String>,
 }
 
-/// A node.
+/// The status of a node.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Node {
     pub name: String,
     pub region: String,
-    /// `leader` and so on; nothing from one that does not answer.
+    /// The Raft role, such as `leader`. Empty if the node is unreachable.
     pub role: String,
     pub votes: bool,
     pub serving: bool,
     pub durable: bool,
     pub applied: u64,
-    /// Why it does not answer, or what will hurt it.
+    /// Health warnings, or the reason that the node is unreachable.
     pub troubles: Vec<String>,
 }
 
-/// A region.
+/// The status of a region.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Region {
     pub name: String,
     pub nodes: usize,
     pub home: usize,
     pub owned: usize,
-    /// Workloads that nobody acts for.
+    /// Number of workloads without an active owner.
     pub unserved: usize,
     pub order: Option<String>,
 }
 
-/// A bundle of models.
+/// The rollout status of a model bundle.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Bundle {
     pub version: u64,
     pub stage: String,
-    /// Nodes that use it.
+    /// Number of nodes that use the bundle.
     pub used_by: usize,
-    /// Its last step, with the evidence.
+    /// The evidence recorded for the latest rollout step.
     pub last: String,
 }
 
 impl Seen {
-    /// No cluster, for this reason.
+    /// Creates an empty snapshot for a cluster that could not be reached.
     pub fn nothing(now: Timestamp, why: &Error) -> Self {
         Self { at: time(now), missing: vec![why.to_string()], ..Self::default() }
     }
 
-    /// Looks at everything at once.
+    /// Fetches all parts of the snapshot concurrently.
     pub async fn look(findings: &Findings, cluster: &Cluster, now: Timestamp) -> Self {
         let open = Query { open: true, ..Query::default() };
         let (nodes, health, regions, actors, bundles, audit, incidents, threats) = tokio::join!(
@@ -118,7 +115,7 @@ impl Seen {
     }
 }
 
-/// What was heard; else it is noted as missing.
+/// Unwraps `result`, or records the error in `missing` and returns the default.
 fn known<T: Default>(what: &str, heard: Result<T, Error>, missing: &mut Vec<String>) -> T {
     heard.unwrap_or_else(|why| {
         missing.push(format!("{what}: {why}"));

@@ -1,4 +1,4 @@
-//! What was shown, in a file: a line of JSON for each look.
+//! Console recordings: a JSON Lines file with one snapshot per line.
 
 use super::seen::Seen;
 use anyhow::{Context as _, Result, ensure};
@@ -7,23 +7,23 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-/// Time between two looks while it plays.
+/// Interval between snapshots during playback.
 const STEP: Duration = Duration::from_millis(250);
 
-/// Keeps what is shown.
+/// Appends snapshots to a recording.
 pub struct Recorder {
     path: PathBuf,
     file: File,
 }
 
 impl Recorder {
-    /// Into this file, which must not be there: what a night brought is not to be lost.
+    /// Creates the recording. Fails if the file exists, so that an earlier recording is never
+    /// overwritten.
     pub fn create(path: &Path) -> Result<Self> {
         let file = File::create_new(path).with_context(|| path.display().to_string())?;
         Ok(Self { path: path.to_owned(), file })
     }
 
-    /// Keeps a look.
     pub fn keep(&mut self, seen: &Seen) -> Result<()> {
         let mut line = serde_json::to_vec(seen)?;
         line.push(b'\n');
@@ -31,16 +31,16 @@ impl Recorder {
     }
 }
 
-/// A step through time.
+/// A navigation command for a recording.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Step {
-    /// So many looks further, or back.
+    /// Move forward or back by this many snapshots.
     By(isize),
-    /// Play, or stop.
+    /// Start or stop playback.
     Play,
 }
 
-/// What was kept.
+/// A loaded recording and the current position in it.
 pub struct Tape {
     all: Vec<Seen>,
     at: usize,
@@ -49,7 +49,8 @@ pub struct Tape {
 }
 
 impl Tape {
-    /// Reads a file. Its last line may be half: whoever wrote it may have been killed.
+    /// Reads a recording. An incomplete last line is ignored, because the writer may have been
+    /// killed.
     pub fn read(path: &Path) -> Result<Self> {
         let name = || path.display().to_string();
         let mut all = Vec::new();
@@ -71,7 +72,7 @@ impl Tape {
         Ok(Self { all, at: 0, shown: None, plays: None })
     }
 
-    /// What is to be shown now, if it is not shown yet.
+    /// Advances playback and returns the current snapshot, unless it has already been returned.
     pub fn next(&mut self) -> Option<&Seen> {
         if self.plays.is_some_and(|since| since.elapsed() >= STEP) {
             self.at = (self.at + 1).min(self.all.len() - 1);
@@ -84,7 +85,7 @@ impl Tape {
         Some(&self.all[self.at])
     }
 
-    /// Goes elsewhere.
+    /// Applies a navigation command.
     pub fn go(&mut self, step: Step) {
         match step {
             Step::By(looks) => {

@@ -1,4 +1,4 @@
-//! What is registered is complete: detectors, formats, rules, and the files that hold them.
+//! Checks that every detector, format, rule, invariant and experiment file is registered.
 
 use crate::workspace::{files, root, text};
 use detection::detectors::CATALOGUE;
@@ -13,7 +13,7 @@ const DETECTORS: &str = "engine/detection/src/detectors/";
 const FORMATS: &str = "engine/intake/src/formats/";
 const RULES: &str = "engine/detection/rules/";
 
-/// Names of the modules directly in a folder; what helps them lies in folders of their own.
+/// Returns the names of the modules directly in `dir`. Their helpers live in subdirectories.
 fn modules(folder: &str) -> BTreeSet<String> {
     let below = files().into_iter().filter_map(|f| f.strip_prefix(folder).map(str::to_owned));
     below
@@ -101,7 +101,7 @@ fn every_format_knows_its_own_golden_file() {
             other => other.name().replace('-', "_"),
         };
         let path = root().join(format!("engine/intake/tests/golden/{file}.input"));
-        // Not all of it is text: broken records are in there, too.
+        // Read bytes, because the files include malformed records that are not valid UTF-8.
         let bytes = std::fs::read(path).unwrap();
         assert_eq!(Format::sniff(&bytes), Some(format), "{file}");
         assert_eq!(Format::parse(format.name()), Some(format));

@@ -1,4 +1,4 @@
-//! What the documents point at is there.
+//! Checks that the links and test names in the documentation refer to things that exist.
 
 use crate::workspace::{files, root, text};
 

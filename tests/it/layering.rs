@@ -1,4 +1,5 @@
-//! Dependencies point down only: which member may use which, and what the pure crates may use.
+//! Checks that dependencies point only downward, and restricts the external crates that the engine
+//! may use.
 
 use crate::workspace::{Graph, is_test, root, shipped, sources};
 use cargo_metadata::DependencyKind;
@@ -37,7 +38,7 @@ const FORBIDDEN: &[(&str, &[&str])] = &[
 const MAX_CRATE_LINES: usize = 25_000;
 const MAX_NODE_CRATE_LINES: usize = 10_000;
 
-/// The crates that decide, without I/O.
+/// The engine crates, which contain the decision logic and perform no I/O.
 const ENGINE: [&str; 10] = [
     "threat",
     "text",
@@ -51,7 +52,8 @@ const ENGINE: [&str; 10] = [
     "response",
 ];
 
-/// What would let engine code wait, connect or write; absent at any depth.
+/// Crates that would let engine code block, connect or write. They must not appear even
+/// transitively.
 const FOREIGN: &[&str] = &[
     "tokio",
     "ractor",
@@ -67,7 +69,7 @@ const FOREIGN: &[&str] = &[
     "rand",
 ];
 
-/// What engine crates use from outside, by whom and why.
+/// The external crates that engine crates may use, each with its users and the reason.
 const ALLOWED: &[(&str, &[&str], &str)] = &[
     (
         "serde",
@@ -187,7 +189,7 @@ fn the_engine_has_no_runtime_and_no_storage() {
             assert!(!reached.contains(foreign), "{name} has {foreign} in its graph");
         }
     }
-    // The walk does see such crates where they are.
+    // Sanity check: the traversal does find these crates where they are used.
     assert!(graph.reach("node").contains("tokio") && graph.reach("store").contains("redb"));
 }
 

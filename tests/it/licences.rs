@@ -1,10 +1,10 @@
-//! Every crate that is built in has a licence of the list in `deny.toml`, which `cargo deny` reads
-//! as well: here it is checked without that tool.
+//! Checks that every dependency has a license allowed by `deny.toml`, without requiring `cargo
+//! deny`.
 
 use crate::workspace::{Graph, text};
 use std::collections::BTreeSet;
 
-/// The licences that `deny.toml` allows.
+/// Returns the licenses that `deny.toml` allows.
 fn allowed() -> BTreeSet<String> {
     let file = text("deny.toml");
     let (_, rest) = file.split_once("\nallow = [").expect("a list of licences");
@@ -13,8 +13,8 @@ fn allowed() -> BTreeSet<String> {
     lines.flat_map(|l| l.split(',')).map(|l| l.trim().trim_matches('"').to_owned()).collect()
 }
 
-/// Whether an SPDX expression can be met with allowed licences alone. `AND` binds more tightly than
-/// `OR`; `/` is an old way to write `OR`.
+/// Returns whether an SPDX expression can be satisfied with allowed licenses. `AND` binds more
+/// tightly than `OR`, and `/` is a legacy spelling of `OR`.
 fn fits(expression: &str, allowed: &BTreeSet<String>) -> bool {
     let spaced = expression.replace('(', " ( ").replace(')', " ) ").replace('/', " OR ");
     let words: Vec<&str> = spaced.split_whitespace().collect();

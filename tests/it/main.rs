@@ -1,6 +1,6 @@
-//! The rules of the house, as tests: who may depend on whom, how files look, what is registered
-//! where, under which licences. One binary, one file a subject. What single crates do is tested
-//! beside their code.
+//! Workspace-wide policy tests: crate layering, source file conventions, registration of
+//! components, and licenses. Each file covers one topic. The behavior of individual crates is
+//! tested next to their code.
 
 #![allow(clippy::unwrap_used, clippy::expect_used, reason = "a test fails by panicking")]
 

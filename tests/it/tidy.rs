@@ -3,17 +3,18 @@
 
 use crate::workspace::{Graph, files, is_test, shipped, sources, text};
 
-/// Lines of a file, at most. A file is split where its jobs part, which is long before this.
+/// Maximum lines per file. A file should be split by responsibility well before it gets this long.
 const LINES: usize = 600;
 
-/// Columns of a line, at most; rustfmt leaves comments and strings alone.
+/// Maximum columns per line. rustfmt does not wrap comments or strings.
 const COLUMNS: usize = 100;
 
-/// Files that may be longer, with the reason. None is.
+/// Files exempt from [`MAX_LINES`], with the reason.
 const LONGER: &[(&str, &str)] = &[];
 
-/// Places of one machine, of one person's work, or of a service that code must not name. Each is
-/// written in two parts, so that this file does not name it either.
+/// Strings that must not appear in the repository: machine-specific paths, references to an
+/// individual's workflow, and certain services. Each is split in two so that this file does not
+/// contain it.
 const FOREIGN: &[(&str, &str)] = &[
     ("/wo", "rk/"),
     ("/tm", "p/"),
@@ -33,7 +34,7 @@ const FOREIGN: &[(&str, &str)] = &[
     ("X", "XX"),
 ];
 
-/// Files that may hold such a word, with the reason.
+/// Files that may contain a forbidden string, with the reason.
 const MAY_NAME: &[(&str, &str, &str)] = &[
     ("docs/formats.md", "/root/", "a folder that the audit daemon is to watch"),
     ("tests/it/tidy.rs", "/home/", "the entries of this very list"),
@@ -44,7 +45,7 @@ const MAY_NAME: &[(&str, &str, &str)] = &[
     ("engine/traffic/tests/golden/auth-5424.log", "/home/", "a working directory in sudo's record"),
 ];
 
-/// Rules and their cases name folders of the hosts that they are about.
+/// Rules and their cases may contain paths of the monitored hosts.
 const RULES: &str = "engine/detection/rules/";
 
 /// Calls that touch the host, which only `src`, `io/host` and modules named `adapters` may make.
@@ -61,7 +62,7 @@ const HOST: &[&str] = &[
     "thread::sleep",
 ];
 
-/// Files elsewhere that touch the host, with the reason.
+/// Other files that may access the host, with the reason.
 const TOUCHES_HOST: &[(&str, &str)] = &[
     ("actors/src/losses.rs", "tokio's clock, which simulations pause"),
     ("actors/src/mailbox.rs", "tokio's clock, which simulations pause"),
@@ -106,7 +107,7 @@ const TOUCHES_HOST: &[(&str, &str)] = &[
     ("simulations/src/processes.rs", "measures how long it takes to set up"),
 ];
 
-/// Engine files that use a hash map, with the reason that its order has no effect.
+/// Engine files that use a hash map, with the reason that its iteration order does not matter.
 const HASHES: &[(&str, &str)] = &[
     ("engine/detection/src/features/table.rs", "hashed by a fixed function, never iterated"),
     ("engine/indicators/src/set.rs", "what lists say is numbered in their order, and sorted by it"),
@@ -197,7 +198,7 @@ fn a_silenced_lint_has_its_reason() {
         for open in ["#[allow(", "#![allow(", "#[expect(", "#![expect("] {
             for (at, _) in text.match_indices(open) {
                 let attribute = text[at..].split(")]").next().unwrap_or_default();
-                // In a comment or a string it is no attribute.
+                // Ignore matches inside a comment or a string.
                 let starts = text[..at].lines().last().is_none_or(|l| l.trim().is_empty());
                 let line = text[..at].lines().count();
                 if (starts || text[..at].ends_with('\n')) && !attribute.contains("reason") {

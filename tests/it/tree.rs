@@ -1,5 +1,5 @@
-//! The declared supervision tree, as it is shown in `tests/golden/tree.txt`. That the live tree is
-//! the declared one is tested in `node`.
+//! Compares the declared supervision tree with `tests/golden/tree.txt`. The `node` crate tests that
+//! the running tree matches the declaration.
 
 use crate::workspace::root;
 

@@ -1,20 +1,20 @@
-//! The workspace as its tests see it: its folder, its files, its graph of crates.
+//! Helpers that inspect the workspace: its root directory, files and dependency graph.
 
 use cargo_metadata::{DependencyKind, Metadata, MetadataCommand, Package, PackageId};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Path, PathBuf};
 
-/// The root folder.
+/// Returns the workspace root.
 pub fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).parent().unwrap().to_path_buf()
 }
 
-/// A file's text.
+/// Reads a file, given its path relative to the root.
 pub fn text(path: &str) -> String {
     std::fs::read_to_string(root().join(path)).unwrap_or_else(|e| panic!("{path}: {e}"))
 }
 
-/// All files below the root by their path from there, without what git does not keep.
+/// Returns the sorted relative paths of all files, skipping hidden and generated directories.
 pub fn files() -> Vec<String> {
     fn walk(folder: &Path, root: &Path, out: &mut Vec<String>) {
         for entry in std::fs::read_dir(folder).unwrap() {
@@ -36,20 +36,20 @@ pub fn files() -> Vec<String> {
     out
 }
 
-/// Paths and texts of the Rust files.
+/// Returns the path and text of each Rust file.
 pub fn sources() -> Vec<(String, String)> {
     let rust = files().into_iter().filter(|f| f.ends_with(".rs"));
     rust.map(|path| (path.clone(), text(&path))).collect()
 }
 
-/// The graph of crates, as resolved for the platform that releases are built for.
+/// The dependency graph, resolved for the release platform.
 pub struct Graph {
     metadata: Metadata,
     needs: BTreeMap<PackageId, Vec<PackageId>>,
 }
 
 impl Graph {
-    /// Asks cargo.
+    /// Runs `cargo metadata`.
     pub fn read() -> Self {
         let metadata = MetadataCommand::new()
             .manifest_path(root().join("Cargo.toml"))
@@ -71,19 +71,18 @@ impl Graph {
         Self { metadata, needs }
     }
 
-    /// Every crate of the graph.
     pub fn packages(&self) -> &[Package] {
         &self.metadata.packages
     }
 
-    /// The workspace's own crates by name.
+    /// Returns the workspace members by name.
     pub fn members(&self) -> BTreeMap<&str, &Package> {
         let members = self.metadata.workspace_packages();
         members.into_iter().map(|p| (p.name.as_str(), p)).collect()
     }
 
-    /// Names of everything that a member is built from at any depth, itself left out. What only its
-    /// tests use does not count.
+    /// Returns the names of a member's transitive dependencies, excluding dev-dependencies and the
+    /// member itself.
     pub fn reach(&self, member: &str) -> BTreeSet<&str> {
         let names: BTreeMap<&PackageId, &str> =
             self.packages().iter().map(|p| (&p.id, p.name.as_str())).collect();
@@ -100,7 +99,7 @@ impl Graph {
     }
 }
 
-/// Not shipped: tests, examples and the tests of the house.
+/// Returns whether `path` is a test or an example, and therefore not shipped.
 pub fn is_test(path: &str) -> bool {
     path.starts_with("tests/")
         || path.contains("/tests/")
@@ -108,7 +107,7 @@ pub fn is_test(path: &str) -> bool {
         || path.ends_with("tests.rs")
 }
 
-/// The part of a file before its unit tests.
+/// Returns the part of a file that precedes its unit tests.
 pub fn shipped(text: &str) -> &str {
     text.split("#[cfg(test)]\nmod tests {").next().unwrap_or_default()
 }

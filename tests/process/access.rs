@@ -1,4 +1,4 @@
-//! What roles and sessions may do.
+//! Tests of role permissions and sessions.
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
@@ -12,7 +12,7 @@ fn wait_for_api(port: u16) {
     until("the API listens", || ask(port, "GET /api/v1/me", "X: 1", &Value::Null));
 }
 
-/// Posts a body of any type and returns the status.
+/// Posts `body` with the given content type and returns the status code.
 fn post(port: u16, path: &str, auth: &str, kind: &str, body: &str) -> u16 {
     let mut stream = TcpStream::connect(("127.0.0.1", port + API)).unwrap();
     let head = format!("POST {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{auth}");
@@ -52,7 +52,7 @@ fn shipper_key_can_only_send_logs() {
     assert_eq!(text(&run(at, &["cluster", "members"]).stdout).matches("127.0.0.1:").count(), 3);
 }
 
-/// Signs in and returns the session's header line.
+/// Signs in and returns the session's `Cookie` header.
 fn sign_in(port: u16, credentials: &Value) -> String {
     let (status, head, body) = ask(port, "POST /api/v1/sessions", "X: 1", credentials).unwrap();
     assert_eq!(status, 201, "{body}");

@@ -1,4 +1,4 @@
-//! The API of a cluster of processes, as a program and a browser use it.
+//! Tests of the HTTP API on a multi-process cluster, as used by API clients and browsers.
 
 use crate::cluster::{Up, ports, processes, run, text, until};
 use serde_json::{Value, json};
@@ -8,10 +8,11 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-/// From the port of a node to that of its API.
+/// Offset from a node's port to its API port.
 pub const API: u16 = 500;
 
-/// Asks a node; the status, the head and the body of its answer, or nothing while there is none.
+/// Sends an HTTP request to a node. Returns the status, headers and JSON body, or `None` if the
+/// node does not respond.
 pub fn ask(node: u16, what: &str, shown: &str, body: &Value) -> Option<(u16, String, Value)> {
     let mut stream = TcpStream::connect(("127.0.0.1", node + API)).ok()?;
     stream.set_read_timeout(Some(Duration::from_secs(10))).unwrap();
@@ -27,7 +28,7 @@ pub fn ask(node: u16, what: &str, shown: &str, body: &Value) -> Option<(u16, Str
     Some((status, head.to_owned(), serde_json::from_str(body).unwrap_or_default()))
 }
 
-/// A program that is limited to a region by what one node agreed on, at another.
+/// Checks that a region-scoped API key created on one node is enforced by another.
 fn orders_its_region_alone(admin: &str, second: u16, third: u16) {
     let key = json!({ "name": "drain", "role": "chaos-operator", "regions": ["eu"] });
     let (_, _, made) = ask(second, "POST /api/v1/keys", admin, &key).unwrap();
@@ -41,7 +42,7 @@ fn orders_its_region_alone(admin: &str, second: u16, third: u16) {
     assert_eq!(other.0, 403, "{}", other.2);
 }
 
-/// The text of an answer.
+/// Returns the body of a GET response as text.
 fn read(node: u16, path: &str, shown: &str) -> String {
     let mut stream = TcpStream::connect(("127.0.0.1", node + API)).unwrap();
     let head = format!("GET {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{shown}\r\n\r\n");
@@ -51,7 +52,7 @@ fn read(node: u16, path: &str, shown: &str) -> String {
     told.split_once("\r\n\r\n").unwrap().1.to_owned()
 }
 
-/// Signs in by the link that `up` printed; the header of that session.
+/// Signs in with the link that `up` printed and returns the session's `Cookie` header.
 pub fn admin(at: &Path, first: u16) -> String {
     let link = until("a link", || {
         let said = std::fs::read_to_string(at.join("up.out")).unwrap();
@@ -65,7 +66,7 @@ pub fn admin(at: &Path, first: u16) -> String {
     format!("Cookie: {cookie}")
 }
 
-/// Ends a node as a power cut does.
+/// Kills a node with SIGKILL.
 pub fn kill(at: &Path, node: &str) {
     for id in processes(at, node) {
         let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
@@ -73,7 +74,7 @@ pub fn kill(at: &Path, node: &str) {
     }
 }
 
-/// Checks metrics as Prometheus would.
+/// Checks the metrics, using `promtool` if it is installed.
 fn prometheus_reads(metrics: &str) {
     assert!(metrics.contains("\nwatchfire_raft_is_leader "), "{metrics}");
     assert!(metrics.contains("watchfire_actor_up{actor=\"node\"} 1\n"), "{metrics}");
@@ -92,7 +93,7 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
     let _up = Up::start(at, first, &[]);
     let cookie = admin(at, first);
 
-    // Whoever is known to one node is soon known to all.
+    // A session created on one node soon works on all of them.
     let (second, third) = (first + 1, first + 2);
     let key = json!({ "name": "nightly", "role": "analyst" });
     let made = until("the second node knows who it is", || {
@@ -108,7 +109,7 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
     assert_eq!(members.0, 403, "an analyst removes nobody");
     orders_its_region_alone(&cookie, second, third);
 
-    // What a log tells is a finding once the log is acknowledged.
+    // A log's findings exist once the log is acknowledged.
     let cleared = json!({
         "EventTime": "2026-12-22T05:00:00Z", "Hostname": "ws1.corp.example", "EventID": 1102,
         "Channel": "Security", "SourceName": "Microsoft-Windows-Eventlog",
@@ -121,7 +122,7 @@ fn any_node_answers_for_all_also_when_the_first_is_gone() {
         let (status, _, taken) = ask(second, "POST /api/v1/logs", &retried, &cleared).unwrap();
         assert_eq!((status, &taken["events"], &taken["set_aside"]), (200, &json!(1), &json!(0)));
     }
-    // Whichever node judged them, the answer knows what they are part of.
+    // The response includes the findings and incidents, whichever node scored the events.
     let (status, _, told) =
         ask(second, "POST /api/threat/detect-realtime", &retried, &cleared).unwrap();
     assert_eq!((status, &told["threats"][0]["entity"]["name"]), (200, &json!("ws1.corp.example")));

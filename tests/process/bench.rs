@@ -1,4 +1,4 @@
-//! The bench of what users do.
+//! Tests of `watchfire bench --jobs`.
 
 use crate::bundle::run;
 

@@ -1,4 +1,4 @@
-//! Debian's Chromium, driven by WebDriver as a person uses it.
+//! A minimal WebDriver client that drives Debian's Chromium.
 
 use crate::cluster::until;
 use serde_json::{Value, json};
@@ -9,7 +9,7 @@ use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 
-/// What keeps Chromium from looking for hosts of its maker.
+/// Flags for a headless Chromium that does not contact its vendor's servers.
 const QUIET: [&str; 8] = [
     "--headless",
     "--disable-gpu",
@@ -21,10 +21,10 @@ const QUIET: [&str; 8] = [
     "--window-size=1440,900",
 ];
 
-/// The key under which WebDriver names an element.
+/// The JSON key of a WebDriver element reference.
 const ELEMENT: &str = "element-6066-11e4-a52e-4f735466cecf";
 
-/// The program that starts browsers, ended with the test.
+/// A `chromedriver` process that is killed on drop.
 pub struct Driver {
     child: Child,
     port: u16,
@@ -38,7 +38,7 @@ impl Drop for Driver {
 }
 
 impl Driver {
-    /// On a port that the system chose; nothing where there is no such program.
+    /// Starts `chromedriver` on an ephemeral port. Returns `None` if it is not installed.
     pub fn start() -> Option<Self> {
         let mut command = Command::new("chromedriver");
         command.arg("--port=0").stdout(Stdio::piped()).stderr(Stdio::null());
@@ -48,7 +48,7 @@ impl Driver {
             let line = line.ok()?;
             line.split_once("successfully on port ")?.1.trim_end_matches('.').parse().ok()
         });
-        // Nobody reads what else it says: it must not wait for that.
+        // Drain the remaining output, so that the driver never blocks on a full pipe.
         std::thread::spawn(move || told.for_each(drop));
         Some(Self { child, port: port.expect("chromedriver names its port") })
     }
@@ -60,7 +60,7 @@ impl Driver {
         let head = format!("{what} HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n");
         let length = format!("Content-Length: {}\r\n\r\n", body.len());
         stream.write_all((head + &length + &body).as_bytes()).unwrap();
-        // It may keep the connection open: the length says where the answer ends.
+        // The driver may keep the connection open, so read only `Content-Length` bytes.
         let mut told = BufReader::new(stream);
         let mut length = 0;
         loop {
@@ -84,10 +84,10 @@ impl Driver {
         }
     }
 
-    /// A browser of somebody, with nothing in it yet.
+    /// Starts a browser with a fresh profile.
     pub fn browser(&self, folder: &Path) -> Browser<'_> {
         let mut arguments: Vec<String> = QUIET.map(str::to_owned).to_vec();
-        // Only root needs it, and loses a protection by it.
+        // Only root needs `--no-sandbox`, which removes a layer of protection.
         if std::fs::metadata(folder).unwrap().uid() == 0 {
             arguments.push("--no-sandbox".into());
         }
@@ -99,7 +99,7 @@ impl Driver {
     }
 }
 
-/// A browser with one tab.
+/// A browser session with one tab.
 pub struct Browser<'a> {
     driver: &'a Driver,
     session: String,
@@ -117,17 +117,17 @@ impl Browser<'_> {
         self.driver.ask(&format!("{method} /session/{}/{path}", self.session), body)
     }
 
-    /// Opens an address.
+    /// Navigates to `url`.
     pub fn open(&self, url: &str) {
         self.ask("POST url", &json!({ "url": url })).unwrap();
     }
 
-    /// Where it is.
+    /// Returns the current URL.
     pub fn url(&self) -> String {
         self.ask("GET url", &Value::Null).unwrap().as_str().unwrap_or_default().to_owned()
     }
 
-    /// The text of the first element that is meant, as it is seen; nothing without one.
+    /// Returns the visible text of the first element that matches `css`, if any.
     pub fn text(&self, css: &str) -> Option<String> {
         let id = self.find(css)?;
         let text = self.ask(&format!("GET element/{id}/text"), &Value::Null).ok()?;
@@ -139,14 +139,14 @@ impl Browser<'_> {
         self.ask("POST element", &wanted).ok()?[ELEMENT].as_str().map(str::to_owned)
     }
 
-    /// Waits until an element says this.
+    /// Waits until an element contains the `expected` text.
     pub fn sees(&self, css: &str, words: &str) {
         until(&format!("{css} says {words}"), || {
             self.text(css).filter(|text| text.contains(words))
         });
     }
 
-    /// Clicks an element once it is there.
+    /// Waits for an element and clicks it.
     pub fn click(&self, css: &str) {
         until(&format!("{css} can be clicked"), || {
             let id = self.find(css)?;
@@ -154,7 +154,7 @@ impl Browser<'_> {
         });
     }
 
-    /// Types into an element once it is there.
+    /// Waits for an element and types `input` into it.
     pub fn types(&self, css: &str, words: &str) {
         until(&format!("{css} takes {words}"), || {
             let id = self.find(css)?;

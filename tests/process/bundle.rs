@@ -1,4 +1,5 @@
-//! Models in a cluster of processes: a good bundle reaches all nodes, a poisoned one is taken back.
+//! Bundle rollout in a multi-process cluster: a good bundle reaches all nodes, and a poisoned one
+//! is rolled back.
 
 use crate::cluster::{Up, ports, text, until};
 use crate::command::watchfire;
@@ -9,7 +10,7 @@ use serde_json::Value;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-/// The smallest that can be published.
+/// A minimal playbook that can be published.
 const PLAYBOOK: &str = r#"{
   "type": "playbook", "spec_version": "cacao-2.0", "name": "isolate",
   "id": "playbook--4f0c2a9e-5d1b-4c3a-8e7f-0123456789ab",
@@ -30,14 +31,15 @@ pub fn list(at: &Path) -> Value {
     serde_json::from_slice(&output.stdout).unwrap_or_default()
 }
 
-/// What each node uses.
+/// Returns the bundle version that each node uses.
 pub fn uses(at: &Path) -> Vec<Option<u64>> {
     let list = list(at);
     let nodes = list["nodes"].as_object().cloned().unwrap_or_default();
     nodes.values().map(|n| n["uses"].as_u64()).collect()
 }
 
-/// The same models under a calibration that takes every score for one that no benign event has.
+/// Writes `poison.model`: the models of `good.model`, calibrated so that every score looks
+/// anomalous.
 fn poison(at: &Path) {
     let good = Bundle::decode(&std::fs::read(at.join("good.model")).unwrap()).unwrap();
     let low: Vec<f32> = (0..100).map(|n| -1e6 + n as f32).collect();

@@ -1,4 +1,5 @@
-//! Outcomes of changes: concurrent triage, timeouts, and the limits and secrets of playbook runs.
+//! Tests of the outcomes of changes: concurrent triage, timeouts, and the limits and secrets of
+//! playbook runs.
 
 use crate::api::{ask, kill};
 use crate::cluster::{Up, leader, ports, run, text, until};

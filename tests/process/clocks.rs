@@ -1,4 +1,4 @@
-//! Wrong clocks and backfills neither hide nor invent attacks.
+//! Tests that wrong clocks and backfills neither hide attacks nor cause false ones.
 
 use crate::cluster::{Up, ports, until};
 use crate::floods::{entities, failure, findings, output, sshd};
@@ -12,9 +12,10 @@ fn send(at: &Path, name: &str, lines: impl Iterator<Item = String>) {
     output(at, &["send", name]);
 }
 
-/// Returns password guessing on web1, mixed with logons on a host whose clock is `ahead`.
+/// Returns a password-guessing attack on web1, mixed with logons on a host whose clock is `ahead`
+/// seconds fast.
 fn guessing_beside(ahead: i64, attacker: &str) -> impl Iterator<Item = String> {
-    // The same address and account, so that one node analyzes both hosts in the same windows.
+    // Use the same address and account, so that one node analyzes both hosts in the same windows.
     let logon = format!("Accepted publickey for root from {attacker}");
     (0..40).map(move |secs| match secs % 10 {
         0 => sshd(secs + ahead, "switch1", &logon),
@@ -22,7 +23,7 @@ fn guessing_beside(ahead: i64, attacker: &str) -> impl Iterator<Item = String> {
     })
 }
 
-/// Returns three mistyped passwords a day, for 23 days from `day` on.
+/// Returns three mistyped passwords per day for 23 days, starting at `day`.
 fn typos(day: i64, address: &str) -> impl Iterator<Item = String> {
     let message = format!("Failed password for user{day} from {address}");
     (0..70).map(move |n| sshd(day * DAY + n * DAY / 3, "web1", &message))
@@ -69,7 +70,7 @@ fn detect_counts_late_events_of_a_stream_and_finds_their_attack() {
     let old_attack = (0..30).map(|secs| failure(secs - DAY, "45.0.0.1"));
     let log: String = std::iter::once(failure(0, "45.0.0.1")).chain(old_attack).collect();
     std::fs::write(at.join("auth.log"), log).unwrap();
-    // Standard input is analyzed as it comes; a file would be sorted first.
+    // Standard input is analyzed in arrival order, whereas a file would be sorted first.
     let stdin = std::fs::File::open(at.join("auth.log")).unwrap();
     let mut detect = crate::command::watchfire(at);
     let output =

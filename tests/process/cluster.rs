@@ -1,4 +1,5 @@
-//! Nodes as processes: they agree, survive kill -9 of their leader, and go on after an end of all.
+//! Tests of multi-process clusters: consensus, surviving SIGKILL of the leader, and resuming after
+//! a full shutdown. Also holds the helpers that start such clusters.
 
 use crate::command::{signal, watchfire};
 use serde_json::Value;
@@ -22,7 +23,7 @@ pub fn text(bytes: &[u8]) -> String {
     String::from_utf8_lossy(bytes).into_owned()
 }
 
-/// Runs a command of an operator; what it says, if it succeeds.
+/// Runs a `cluster` subcommand. Returns its standard output on success, or all output on failure.
 fn cluster(at: &Path, arguments: &[&str]) -> Result<String, String> {
     let mut all = vec!["cluster"];
     all.extend(arguments);
@@ -42,8 +43,8 @@ pub fn until<T>(what: &str, mut look: impl FnMut() -> Option<T>) -> T {
     }
 }
 
-/// Three ports after one another that are free now and that no other test of this run got. All are
-/// below 32,768: from there on systems take a port for whoever connects.
+/// Reserves three consecutive free ports that no other test in this run has received. They should
+/// stay below 32,768, where the ephemeral port range starts.
 pub fn ports(thousand: u16) -> u16 {
     static GIVEN: Mutex<BTreeSet<u16>> = Mutex::new(BTreeSet::new());
     let mut given = GIVEN.lock().unwrap_or_else(PoisonError::into_inner);
@@ -56,7 +57,7 @@ pub fn ports(thousand: u16) -> u16 {
     found
 }
 
-/// A cluster of processes, ended with the test whatever becomes of it.
+/// A `watchfire up` cluster that is killed on drop.
 pub struct Up {
     pub child: Child,
 }
@@ -85,13 +86,13 @@ impl Up {
 
 impl Drop for Up {
     fn drop(&mut self) {
-        // The nodes end when it does.
+        // The nodes exit when `up` does.
         let _ = self.child.kill();
         let _ = self.child.wait();
     }
 }
 
-/// Processes whose command line names this node's configuration in this folder.
+/// Returns the IDs of the processes that run in `dir` with this node's configuration.
 pub fn processes(at: &Path, name: &str) -> Vec<u32> {
     let config = format!("watchfire-cluster/{name}.toml");
     let mut found = Vec::new();
@@ -123,7 +124,7 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
     let at = &folder.path().canonicalize().unwrap();
     let port = ports(21);
     let up = Up::start(at, port, &[]);
-    // Who starts it again is told where it runs, and changes nothing.
+    // A second `up` reports the running process and changes nothing.
     let config = || std::fs::read(at.join("watchfire-cluster/eu-1.toml")).unwrap();
     let before = config();
     let again = run(at, &["up", "--port", "9"]);
@@ -131,7 +132,7 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
     assert!(text(&again.stderr).contains(&told), "{again:?}");
     assert_eq!((again.status.code(), config()), (Some(1), before));
     assert_eq!(cluster(at, &["flag", "first", "1"]).unwrap(), "done\n");
-    // Any node tells what it knows of threats, and what to do about a name that it does not know.
+    // Any node serves finding queries, and errors for unknown names are actionable.
     let threats = |arguments: &[&str]| run(at, &[&["threats"], arguments].concat());
     assert_eq!(text(&threats(&["list"]).stdout), "0 of 0; eu-1 knows 0 threats\n");
     let unknown = threats(&["set", "abcdef", "--status", "closed", "--node", "us-1"]);
@@ -146,7 +147,7 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
         all.as_object()?.values().all(equal).then_some(all)
     });
     assert_eq!(known["ap-1"]["threats"]["digest"], "0000000000000000");
-    // The leader is killed; the others agree on more, and say who is missing.
+    // After the leader is killed, the others still commit and report the missing node.
     let killed = leader(at).unwrap();
     let [process] = processes(at, &killed)[..] else { panic!("which process is it?") };
     let kill = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
@@ -154,8 +155,8 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
     until("the others agree", || cluster(at, &["flag", "second", "2"]).ok());
     let said = cluster(at, &["status"]).unwrap_err();
     assert!(said.contains(&format!("{killed:12} unreachable")), "{said}");
-    // It comes back as who it was, and catches up by itself.
-    // One voter less would leave two, of which one is dead: nothing could be agreed on any more.
+    // Demoting a voter would leave two, one of them dead, so there would be no quorum. Afterwards,
+    // the killed node returns with its old identity and catches up on its own.
     let other = ["eu-1", "us-1", "ap-1"].into_iter().find(|name| *name != killed).unwrap();
     let refused = until("the leader misses it", || {
         let plan = run(at, &["cluster", "demote", other, "--plan"]);
@@ -183,7 +184,7 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
     assert!(cluster(at, &["status"]).is_ok());
     signal(&back, "TERM");
     assert!(back.wait().unwrap().success());
-    // All end, and go on with what they agreed on.
+    // Committed state survives a shutdown of all nodes.
     signal(&up.child, "TERM");
     until("all ended", || {
         let names = ["eu-1", "us-1", "ap-1"];
@@ -193,7 +194,7 @@ fn a_cluster_survives_its_leader_and_an_end_of_all() {
     let up = Up::start(at, port, &[]);
     let flags = cluster(at, &["flag"]).unwrap();
     assert_eq!(flags, "first = 1\nsecond = 2\n");
-    // However it ends, no node stays behind.
+    // No node outlives `up`, even when `up` is killed.
     drop(up);
     until("no process is left", || processes(at, "us-1").is_empty().then_some(()));
 }
@@ -211,7 +212,7 @@ fn a_first_node_that_lost_its_disk_comes_back_to_its_cluster() {
     cluster(at, &["flag", "kept", "1"]).unwrap();
     stop(up);
     std::fs::remove_dir_all(at.join("watchfire-cluster/eu-1")).unwrap();
-    // The others go on without it, so that it can be removed, as it asks for.
+    // The others continue without the node, so that it can be removed as its error message advises.
     let up = Up::start(at, port, &[]);
     until("it says what to do", || {
         let said = std::fs::read_to_string(at.join("up.out")).unwrap();
@@ -263,7 +264,7 @@ fn what_cannot_be_is_told_with_what_to_do() {
     fails(&["config", "template", "3-region", "--out", "etc"], "already exists");
     let whole = json(&["config", "print", "etc/us-1.toml"]);
     assert_eq!(whole["threats"]["retention_days"], 30, "with defaults: {whole}");
-    // Certificates beside the configurations, an address of this machine, and nobody there.
+    // Put the certificates next to the configurations and use a local address with no seeds.
     for file in ["ca.pem", "eu-1.pem", "eu-1.key"] {
         std::fs::copy(at.join("ca").join(file), at.join("etc").join(file)).unwrap();
     }
@@ -275,17 +276,17 @@ fn what_cannot_be_is_told_with_what_to_do() {
     fails(&["node", "--config", "etc/eu-1.toml"], "--found");
     std::fs::write(at.join("etc/bad.toml"), config.replace("votes = true", "vote = 1")).unwrap();
     fails(&["config", "check", "etc/bad.toml"], "line 9");
-    // The certificate of another node.
+    // The certificate belongs to another node.
     let other = config.replace("name = \"eu-1\"", "name = \"eu-2\"");
     std::fs::write(at.join("etc/other.toml"), other.replace("\"eu-2.", "\"eu-1.")).unwrap();
     fails(&["node", "--config", "etc/other.toml", "--found"], "the certificate is of");
-    // A node whose log is lost must not come back as who it was.
+    // A node that has lost its log must not rejoin with its old identity.
     std::fs::create_dir_all(at.join("etc/eu-1")).unwrap();
     let who = r#"{"cluster":"test","name":"eu-1","id":1,"incarnation":3}"#;
     std::fs::write(at.join("etc/eu-1/node.json"), who).unwrap();
     fails(&["node", "--config", "etc/eu-1.toml"], "watchfire cluster remove eu-1");
     fails(&["cluster", "status", "--cluster", "nowhere.toml"], "nowhere.toml");
-    // Rotation in two steps.
+    // CA rotation takes two steps.
     fails(&["ca", "rotate", "--finish"], "no rotation is in progress");
     let before = std::fs::read(at.join("ca/ca.pem")).unwrap();
     works(&["ca", "rotate", "--plan"]);

@@ -1,4 +1,4 @@
-//! One-shot runs: what they print, where they read from, how they exit.
+//! Tests of one-shot commands: their output, inputs and exit codes.
 
 use crate::conn::{Conn, SCAN_EVERY};
 use serde_json::Value;
@@ -8,14 +8,15 @@ use std::process::{Child, Command, Output, Stdio};
 use std::time::Duration;
 use store::Store;
 
-/// The binary, with state in `folder` and nothing of the caller's environment that steers it.
+/// Returns a command for the binary that keeps its state in `dir` and ignores the caller's
+/// `RUST_LOG`.
 pub fn watchfire(folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_watchfire"));
     command.env_remove("RUST_LOG").env("XDG_STATE_HOME", folder).current_dir(folder);
     command
 }
 
-/// Sends a signal by name.
+/// Sends the named signal to `child`.
 pub fn signal(child: &Child, name: &str) {
     let sent = Command::new("kill").args([format!("-{name}"), child.id().to_string()]).status();
     assert!(sent.unwrap().success());
@@ -37,7 +38,7 @@ fn file(folder: &Path, name: &str, content: &str) {
     std::fs::write(folder.join(name), content).unwrap();
 }
 
-/// A folder with a log that has a scan in it, and one that has none.
+/// Creates a directory with one log that contains a scan and one benign log.
 fn logs() -> tempfile::TempDir {
     let folder = tempfile::tempdir().unwrap();
     file(folder.path(), "scan.log", &Conn::log(7, 0.2, true, SCAN_EVERY + 200));
@@ -138,7 +139,7 @@ fn an_interrupted_run_tells_what_it_has_and_exits_130() {
     let log = std::fs::read(folder.path().join("scan.log")).unwrap();
     let mut stdin = child.stdin.take().unwrap();
     stdin.write_all(&log).unwrap();
-    // The pipe stays open: only the signal ends the run.
+    // The pipe stays open, so only the signal can end the run.
     std::thread::sleep(Duration::from_secs(2));
     signal(&child, "INT");
     let output = crate::follow::wait(child, Duration::from_secs(20));
@@ -199,6 +200,6 @@ fn a_second_process_on_the_same_state_names_the_first() {
     assert!(text(&second.stderr).contains(&pid), "{}", text(&second.stderr));
     first.kill().unwrap();
     first.wait().unwrap();
-    // The lock went with its holder.
+    // The lock is released when its holder dies.
     assert_eq!(code(&run(folder.path(), &["detect", "--state", "state", "scan.log"])), 0);
 }

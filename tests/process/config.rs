@@ -1,4 +1,4 @@
-//! `watchfire config check`: what is wrong with a node's files is told with what to do about it.
+//! Tests that `watchfire config check` reports problems in a node's files, with a suggested fix.
 
 use crate::cluster::{run, text};
 use serde_json::Value;
@@ -11,7 +11,7 @@ fn works(at: &Path, line: &str) {
     assert!(output.status.success(), "{line}: {output:?}");
 }
 
-/// What it finds wrong with eu-1, and its exit code.
+/// Returns the problems that `config check` finds for eu-1, and its exit code.
 fn problems(at: &Path) -> (Vec<String>, i32) {
     let output = run(at, &["config", "check", "etc/eu-1.toml", "--output", "json"]);
     let said: Value = serde_json::from_slice(&output.stdout).unwrap();
@@ -31,7 +31,7 @@ fn a_configuration_is_checked_with_what_the_node_needs() {
     };
     works(at, "config template 3-region --out etc --cluster test");
     wrong(&["etc/ca.pem is not there", "watchfire ca init test"]);
-    // What is good is told, too.
+    // The output also confirms the parts that are valid.
     let said = run(at, &["config", "check", "etc/eu-1.toml"]);
     assert!(text(&said.stdout).contains("the settings are valid, node eu-1 of cluster test, but"));
     works(at, "ca init test --folder etc");
@@ -42,7 +42,7 @@ fn a_configuration_is_checked_with_what_the_node_needs() {
     let said = run(at, &["config", "check", "etc/eu-1.toml"]);
     assert_eq!(text(&said.stdout), "etc/eu-1.toml: valid, node eu-1 of cluster test\n");
 
-    // The certificate of another node, of another authority, and one with the key of another.
+    // Try a mismatched key, another node's certificate, and a certificate from another CA.
     let copy = |from: &str, to: &str| fs::copy(at.join(from), at.join(to)).unwrap();
     works(at, "ca issue us-1 --region us --folder etc");
     copy("etc/eu-1.pem", "eu-1.pem");
@@ -60,13 +60,13 @@ fn a_configuration_is_checked_with_what_the_node_needs() {
     copy("eu-1.key", "etc/eu-1.key");
     assert_eq!(problems(at), (vec![], 0));
 
-    // A folder that nobody can make, as a file has its name.
+    // A file with the same name prevents the directory from being created.
     fs::write(at.join("etc/eu-1"), "").unwrap();
     wrong(&["the data folder etc/eu-1", "not a directory"]);
     fs::remove_file(at.join("etc/eu-1")).unwrap();
     fs::create_dir(at.join("etc/eu-1")).unwrap();
     fs::set_permissions(at.join("etc/eu-1"), fs::Permissions::from_mode(0o500)).unwrap();
-    // Root may write everywhere.
+    // Root can write anywhere, so skip the check in that case.
     if fs::write(at.join("etc/eu-1/try"), "").is_err() {
         wrong(&["the data folder etc/eu-1"]);
     }

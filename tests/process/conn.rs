@@ -1,9 +1,9 @@
-//! A small deterministic connection log: offices talking to a few servers, and a port scan now and
-//! then. Not made to look real; made so that a test knows every line of it.
+//! A small deterministic Zeek connection log: office hosts that talk to a few servers, with an
+//! occasional port scan. It is designed to be predictable rather than realistic.
 
 use std::fmt::Write as _;
 
-/// What stands at the top of every file.
+/// The header of every log file.
 pub const HEADER: &str = "#separator \\x09\n#set_separator\t,\n#empty_field\t(empty)\n\
     #unset_field\t-\n#path\tconn\n\
     #fields\tts\tuid\tid.orig_h\tid.orig_p\tid.resp_h\tid.resp_p\tproto\tservice\tduration\t\
@@ -11,24 +11,24 @@ pub const HEADER: &str = "#separator \\x09\n#set_separator\t,\n#empty_field\t(em
     #types\ttime\tstring\taddr\tport\taddr\tport\tenum\tstring\tinterval\tcount\tcount\tstring\t\
     count\tcount\tcount\tcount\n";
 
-/// Flows between the beginnings of two scans.
+/// Number of flows between the starts of two scans.
 pub const SCAN_EVERY: u64 = 2_000;
 
-/// Flows of one scan.
+/// Number of flows in one scan.
 pub const SCAN_FLOWS: u64 = 100;
 
-/// Writes flows one after the other, `step` seconds of event time apart.
+/// A generator of flows that are `step` seconds of event time apart.
 pub struct Conn {
     next: u64,
     time: f64,
     step: f64,
-    /// Scans are in it.
+    /// Whether to include scans.
     scans: bool,
     random: u64,
 }
 
 impl Conn {
-    /// Begins at a Monday morning.
+    /// Creates a generator that starts on a Monday morning.
     pub fn new(seed: u64, step: f64, scans: bool) -> Self {
         Self { next: 0, time: 1_767_600_000.0, step, scans, random: seed | 1 }
     }
@@ -70,7 +70,7 @@ impl Conn {
         );
     }
 
-    /// A whole log of `flows` flows.
+    /// Returns a complete log with `flows` flows.
     pub fn log(seed: u64, step: f64, scans: bool, flows: u64) -> String {
         let (mut conn, mut out) = (Self::new(seed, step, scans), HEADER.to_owned());
         (0..flows).for_each(|_| conn.line(&mut out));

@@ -1,11 +1,11 @@
-//! The console of the terminal, driven by keys as a person does.
+//! Tests of the terminal console, driven by key presses through tmux.
 
 use crate::cluster::{Up, ports, run, text, until};
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
 
-/// A terminal of its own, which ends with the test.
+/// A private tmux server that is killed on drop.
 struct Terminal<'a>(&'a Path);
 
 impl Terminal<'_> {
@@ -15,7 +15,7 @@ impl Terminal<'_> {
         text(&command.output().unwrap().stdout)
     }
 
-    /// Presses a key and waits until this is shown.
+    /// Presses a key and waits until the `expected` text appears.
     fn press(&self, key: &str, shown: &str) {
         self.tmux(&["send-keys", key]);
         self.shows(shown);
@@ -73,7 +73,7 @@ fn an_incident_is_read_and_labelled_in_a_terminal() {
     assert!(incidents().is_empty() && exceptions().contains("ws1.corp.example"));
     terminal.press("u", "open again, without a label: done");
     assert!(incidents().len() == 1 && exceptions().starts_with("no exceptions"));
-    // Far from the cluster it is the same.
+    // A recording shows the same incident without connecting to the cluster.
     terminal.tmux(&["send-keys", "q"]);
     until("it ends", || terminal.tmux(&["list-sessions"]).is_empty().then_some(()));
     let replay = format!("{} console --replay seen.jsonl", env!("CARGO_BIN_EXE_watchfire"));

@@ -1,4 +1,4 @@
-//! Notifications survive rejections that can be repaired, and failures are visible.
+//! Tests that notifications survive recoverable rejections, and that delivery failures are visible.
 
 use crate::api::ask;
 use crate::cluster::{Up, ports, run, text, until};
@@ -36,7 +36,7 @@ impl Service {
         service
     }
 
-    /// Starts an HTTP service. `respond` gets the head and the body of each request.
+    /// Starts an HTTP service. `respond` receives the head and body of each request.
     fn http(respond: fn(&Self, &str, &str) -> (u16, String)) -> Self {
         Self::start(move |service, mut socket| {
             let (mut reader, mut head) = (BufReader::new(socket), String::new());
@@ -97,7 +97,7 @@ fn elastic(service: &Service, _: &str, body: &str) -> (u16, String) {
     (200, json!({ "items": items }).to_string())
 }
 
-/// While broken, treats everybody without the new token as anonymous, as Jira Cloud does.
+/// While broken, treats any client without the new token as anonymous, as Jira Cloud does.
 fn jira(service: &Service, head: &str, body: &str) -> (u16, String) {
     let has_new_token = head.contains(&STANDARD.encode("ann@a.example:new-token"));
     let is_anonymous = service.is_broken() && !has_new_token;
@@ -137,7 +137,7 @@ fn smtp(service: &Service, mut socket: &TcpStream) -> io::Result<()> {
     Ok(())
 }
 
-/// Three nodes, and an API key for them.
+/// A three-node cluster and an API key for it.
 struct Cluster {
     _up: Up,
     folder: TempDir,
@@ -156,7 +156,7 @@ impl Cluster {
         self.folder.path()
     }
 
-    /// Runs `notify` with arguments that are separated by spaces, and returns all of its output.
+    /// Runs `notify` with space-separated arguments and returns all of its output.
     fn notify(&self, arguments: &str) -> String {
         let arguments: Vec<&str> = ["notify"].into_iter().chain(arguments.split(' ')).collect();
         let output = run(self.at(), &arguments);
@@ -168,7 +168,7 @@ impl Cluster {
         assert!(output.contains("notify test"), "{output}");
     }
 
-    /// Causes a finding about a host.
+    /// Triggers a finding about `host`.
     fn attack(&self, host: &str) {
         let cleared = json!({
             "EventTime": "2026-12-22T05:00:00Z", "Hostname": host, "EventID": 1102,
@@ -240,7 +240,7 @@ fn repairable_rejections_are_shown_and_retried() {
 #[test]
 fn incidents_over_the_rate_limit_are_counted() {
     let (cluster, chat) = (Cluster::start(), Service::http(webhook));
-    // While the channel fails, incidents accumulate and none uses up the rate limit.
+    // While the channel is failing, incidents accumulate without consuming the rate limit.
     chat.set_broken(true);
     cluster.add(&format!("chat slack http://{}/path-secret", chat.address));
     (0..12).for_each(|n| cluster.attack(&format!("host{n}.example")));

@@ -1,4 +1,5 @@
-//! What deploy/ says, done: the templates boot, the image's root runs by itself and as composed.
+//! Tests of the files in `deploy/`: the templates boot, and the image's root file system runs both
+//! on its own and as configured for Compose.
 
 use crate::cluster::{ports, until};
 use crate::command::{signal, watchfire};
@@ -23,7 +24,7 @@ pub fn done(command: &mut Command) -> String {
     said
 }
 
-/// Ended with the test.
+/// A node process that is killed on drop.
 struct Node(Child);
 
 impl Drop for Node {
@@ -58,13 +59,13 @@ fn ready(at: &Path, name: &str) {
     }
 }
 
-/// Boots the template of so many regions on loopback by typing what it says.
+/// Boots a template on loopback by running the commands that `config template` prints.
 fn boots(regions: &str, names: &[&str], thousand: u16) {
     let folder = tempfile::tempdir().unwrap();
     let at = folder.path();
     let template = ["config", "template", regions, "--cluster", "prod", "--out", "etc"];
     let said = done(watchfire(at).args(template));
-    // "Edit the addresses."
+    // The "Edit the addresses" step.
     let first = thousand * 1_000 + (std::process::id() % 100) as u16 * 8;
     let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
     let port = (first..first + 990).find(|p| (*p..p + 5).all(free)).unwrap();
@@ -99,14 +100,14 @@ fn boots(regions: &str, names: &[&str], thousand: u16) {
     }
     assert_eq!(nodes.len(), names.len(), "{said}");
     comes_back(at, names[0], &mut nodes[0]);
-    // SIGTERM is how a service ends.
+    // A service manager stops a node with SIGTERM.
     for mut node in nodes {
         signal(&node.0, "TERM");
         assert!(node.0.wait().unwrap().success());
     }
 }
 
-/// The founder loses its disk: its configuration leads it back to the others.
+/// Checks that the first node rejoins through its configured seeds after losing its disk.
 fn comes_back(at: &Path, name: &str, founder: &mut Node) {
     signal(&founder.0, "TERM");
     founder.0.wait().unwrap();
@@ -165,14 +166,14 @@ fn the_image_runs_with_nothing_else_in_it() {
         return;
     }
     assert!(version.status.success(), "{said}");
-    // Threads, files and signatures work there, too: an authority is made.
+    // Creating a CA shows that threads, files and signatures work in the image too.
     let made = run(&["ca", "init", "demo", "--folder", "/data"]).unwrap();
     assert!(made.status.success(), "{}", String::from_utf8_lossy(&made.stderr));
     assert!(image.join("rootfs/data/ca.pem").exists());
 }
 
-/// What compose.yaml says of a service, done without Docker: its folders and volumes, then the
-/// image's program with these arguments, as the image's user.
+/// Emulates a service in compose.yaml without Docker: mounts its directories and volumes, then runs
+/// the image's binary as the image's user.
 fn contained(compose: &str, service: &str, arguments: Option<&str>) -> Command {
     let (_, rest) = compose.split_once(&format!("\n  {service}:\n    <<: *node\n")).unwrap();
     let list = |name: &str| -> Vec<String> {
@@ -211,7 +212,7 @@ fn the_composed_cluster_runs_and_answers_the_host() {
         eprintln!("skipped: only root can enter the image as its user");
         return;
     }
-    // Its ports are fixed; others may be free here.
+    // The configured ports are fixed, so replace them with free ones.
     let port = ports(34);
     for file in ["operator.toml", "eu-1/eu-1.toml", "us-1/us-1.toml", "ap-1/ap-1.toml"] {
         let mut config = fs::read_to_string(at.join("etc").join(file)).unwrap();

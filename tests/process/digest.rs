@@ -1,10 +1,10 @@
-//! What `detect` says of devices that a stored bundle learnt nothing from.
+//! Tests how `detect` reports devices that are absent from a bundle's training data.
 
 use serde_json::Value;
 use std::path::Path;
 use std::process::Command;
 
-/// Connections of one device; one in a hundred goes to another port.
+/// Returns the connections of one device. About one in a hundred goes to an unusual port.
 pub fn log(device: &str, rows: usize) -> String {
     let line = |n: usize| {
         let (port, bytes) = if n % 101 == 100 { (23, 1_300) } else { (443, 300 + n * n % 997) };

@@ -1,10 +1,10 @@
-//! `evaluate tabular` as a process: scores, verdicts, exit codes and messages.
+//! Tests of `evaluate tabular`: scores, verdicts, exit codes and messages.
 
 use std::fmt::Write as _;
 use std::path::Path;
 use std::process::{Command, Output};
 
-/// Rows of a made-up table; every tenth is an attack when `attacks` says so.
+/// Returns a synthetic table. If `attacks` is set, every tenth row is an attack.
 fn table(rows: usize, from: usize, attacks: bool) -> String {
     let mut text = String::from("row,bytes,packets,proto,label\n");
     for i in from..from + rows {
@@ -97,7 +97,8 @@ fn a_table_as_people_bring_it_is_measured_as_its_plain_form() {
     std::fs::write(folder.path().join("test.csv"), test.replace("theft", "th\u{e9}ft")).unwrap();
     assert_eq!(measured(&[]).0, plain.replace("theft", "th\u{e9}ft"));
 
-    // one odd cell costs no column, and an address is a feature only when it is named
+    // One non-numeric cell does not disqualify a column, and an identifier is a feature only on
+    // request.
     let row = "\n7,Infinity,1,tcp,ok\n";
     let train = table(900, 0, false).replacen("\n7,149,2,udp,ok\n", row, 1);
     assert!(train.contains(row));

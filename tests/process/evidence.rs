@@ -1,4 +1,5 @@
-//! Every matched rule stays visible, and every incident keeps its own host and severity.
+//! Tests that every matched rule stays visible, and that every incident keeps its own host and
+//! severity.
 
 use crate::api::{API, admin, ask};
 use crate::cluster::{Up, ports, until};
@@ -8,10 +9,12 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpStream;
 use std::path::Path;
 
-/// Rules that match in one finding: more than a replicated record lists.
+/// Number of rules that match in one finding, which exceeds the number that a replicated record
+/// lists.
 const RULES: usize = 40;
 
-/// Hosts whose log is cleared: more than the summary and the console show at once.
+/// Number of hosts whose log is cleared, which exceeds the number that the summary and the console
+/// show at once.
 const HOSTS: usize = 30;
 
 const SUCCESS: &str = "Logon succeeded after many failures";
@@ -27,8 +30,9 @@ fn windows(second: usize, host: &str, id: usize) -> String {
     format!("{record}\n")
 }
 
-/// Writes logs in which ws0 is cleared four times before `RULES` other rules match on it, other
-/// hosts are cleared once, and a password is guessed at last. Also writes those rules.
+/// Writes the logs and their rules. The log of ws0 is cleared four times before `RULES` other rules
+/// match on that host, every other host's log is cleared once, and a password-guessing attack
+/// finally succeeds.
 fn write_logs(at: &Path) {
     let cleared = (0..3).map(|n| windows(n, "ws0", 1102));
     let hosts = (0..HOSTS).map(|n| windows(10 + n, &format!("ws{n}"), 1102));
@@ -63,7 +67,7 @@ fn finding_id(at: &Path, entity: &str, place: &[&str]) -> String {
     })
 }
 
-/// Asserts that each host and the guesser have a high incident of their own.
+/// Asserts that each host and the attacker have their own high-severity incident.
 fn assert_separate(incidents: &Value) {
     let incidents = incidents.as_array().unwrap();
     assert_eq!(incidents.len(), HOSTS + 1);
@@ -114,7 +118,7 @@ fn three_nodes_show_every_rule_and_every_incident() {
     let _up = Up::start(at, port, &[]);
     let (session, cluster) = (admin(at, port), ["--cluster", "watchfire-cluster/operator.toml"]);
     output(at, &[&["rules", "add", "steps.yml"], &cluster[..]].concat());
-    // Nodes adopt the rules one by one. A log under a new name is analyzed anew.
+    // Nodes adopt the rules one at a time. A log under a new name is analyzed again.
     let mut round = 0;
     output(at, &["send", "auth.log"]);
     until("all nodes use the rules", || {

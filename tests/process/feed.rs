@@ -1,4 +1,4 @@
-//! A cluster to try that is fed with a log, and goes on with it when it is started again.
+//! Tests of `up --feed` and of logs that a node follows, including resuming after a restart.
 
 use crate::cluster::{Up, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 use std::process::Stdio;
 
-/// Failed logons of one host at one gate.
+/// Number of failed logons, all from one address to one host.
 const LOGONS: usize = 3_000;
 
 fn log() -> String {
@@ -35,7 +35,7 @@ fn a_cluster_that_is_fed_shows_threats_and_takes_nothing_twice() {
     let at = &folder.path().canonicalize().unwrap();
     fs::write(at.join("auth.log"), log()).unwrap();
     let port = ports(13);
-    // One log that is there and one that is not: that one ends nothing.
+    // A missing log must not stop the feed of an existing one.
     let feed = ["--feed", "auth.log", "--feed", "missing.log"];
     let up = Up::start(at, port, &feed);
     until("all of it is acknowledged", || {
@@ -74,7 +74,7 @@ fn a_node_follows_the_logs_that_its_configuration_names() {
         .stderr(fs::File::create(at.join("node.err")).unwrap())
         .spawn()
         .unwrap();
-    // The folder comes later than the node.
+    // The log directory is created after the node has started.
     until("it runs", || fs::read_to_string(at.join("node.err")).ok()?.find("logs")?.into());
     let logs = at.join("logs");
     fs::create_dir(&logs).unwrap();
@@ -87,7 +87,7 @@ fn a_node_follows_the_logs_that_its_configuration_names() {
     };
     let all = LOGONS as u64;
     until("what is there is judged", || (judged() > all / 3).then_some(()));
-    // It is rotated, and goes on.
+    // The node keeps following across a rotation.
     fs::rename(logs.join("auth.log"), logs.join("auth.log.1")).unwrap();
     fs::write(logs.join("auth.log"), rest).unwrap();
     until("what comes is judged", || (judged() > all * 9 / 10).then_some(()));

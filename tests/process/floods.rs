@@ -1,4 +1,4 @@
-//! A flood is one finding about its target and does not hide other attacks.
+//! Tests that a flood yields one finding about its target and does not hide other attacks.
 
 use crate::cluster::{Up, ports, run, text, until};
 use serde_json::Value;
@@ -6,19 +6,19 @@ use std::fmt::Write as _;
 use std::net::Ipv4Addr;
 use std::path::Path;
 
-/// The start of an hour, in seconds since the epoch.
+/// A Unix time at the start of an hour.
 pub const START: i64 = 1_767_600_000;
 
 const CONN_HEADER: &str = "#separator \\x09\n#path\tconn\n\
     #fields\tts\tid.orig_h\tid.orig_p\tid.resp_h\tid.resp_p\tproto\tconn_state\n";
 
-/// Returns a syslog line of sshd on `host`, `secs` after [`START`].
+/// Returns an sshd syslog line from `host`, `secs` seconds after [`START`].
 pub fn sshd(secs: i64, host: &str, message: &str) -> String {
     let time = text::time(threat::Timestamp::from_micros((START + secs) * 1_000_000));
     format!("<38>1 {time} {host} sshd 7 - - {message} port 4000 ssh2\n")
 }
 
-/// Returns the line of a failed logon as root on web1.
+/// Returns a log line for a failed logon as root on web1.
 pub fn failure(secs: i64, address: &str) -> String {
     sshd(secs, "web1", &format!("Failed password for root from {address}"))
 }
@@ -52,7 +52,7 @@ fn address(n: u32) -> String {
     Ipv4Addr::from_bits((60 << 24) + n * 256 + 9).to_string()
 }
 
-/// Writes unanswered connections from 2,000 addresses, and password guessing after them.
+/// Writes unanswered connections from 2,000 addresses, followed by a password-guessing attack.
 fn write_logs(at: &Path) {
     let mut flood = CONN_HEADER.to_owned();
     for n in 0..2_000 {

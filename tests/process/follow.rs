@@ -1,4 +1,5 @@
-//! kill -9 while a log is followed and rotated: every line is judged once, every finding told once.
+//! Kills `detect --follow` with SIGKILL while its log grows and rotates. Every line must be scored
+//! exactly once, and every finding reported exactly once.
 
 use crate::command::{signal, watchfire};
 use crate::conn::{Conn, HEADER};
@@ -14,19 +15,19 @@ use std::thread;
 use std::time::{Duration, Instant};
 use store::Store;
 
-/// Time between two rotations: some happen between a kill and the next start.
+/// Interval between rotations, chosen so that some occur between a kill and the next start.
 const ROTATE_EVERY: Duration = Duration::from_millis(2_300);
 
-/// Starts that may pass without news before the rest counts as lost.
+/// Maximum number of restarts to catch up before the remaining lines count as lost.
 const CATCH_UPS: usize = 6;
 
-/// What was written.
+/// The totals of the log writer.
 pub struct Written {
     pub lines: u64,
     pub rotations: u64,
 }
 
-/// Appends to `conn.log` until told to stop, in uneven pieces, and rotates it as logrotate does.
+/// Appends to `conn.log` in uneven chunks until `stop` is set, rotating the file as logrotate does.
 pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
     let path = folder.join("conn.log");
     let create = |path: &Path| {
@@ -34,7 +35,7 @@ pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
         file.write_all(HEADER.as_bytes()).unwrap();
         file
     };
-    // Two seconds of event time a line: hours pass, and threats are closed.
+    // At two seconds of event time per line, hours pass quickly and findings get closed.
     let (mut conn, mut file) = (Conn::new(5, 2.0, true), create(&path));
     let (mut lines, mut rotations, mut rotated) = (0, 0, Instant::now());
     while !stop.load(SeqCst) {
@@ -51,7 +52,7 @@ pub fn writer(folder: PathBuf, stop: Arc<AtomicBool>) -> Written {
         let piece = 1 + lines % 37;
         (0..piece).for_each(|_| conn.line(&mut text));
         lines += piece;
-        // Readers see lines without their ends.
+        // Split the write, so that readers see incomplete lines.
         let (first, rest) = text.split_at(text.len() - (lines % 50) as usize);
         file.write_all(first.as_bytes()).unwrap();
         thread::sleep(Duration::from_millis(10));
@@ -71,7 +72,7 @@ fn start(folder: &Path) -> Child {
         .unwrap()
 }
 
-/// Waits for an end, and fails when it does not come.
+/// Waits for `child` to exit, and panics if that takes longer than `timeout`.
 pub fn wait(mut child: Child, limit: Duration) -> Output {
     let begun = Instant::now();
     while child.try_wait().unwrap().is_none() {

@@ -1,11 +1,11 @@
-//! `forecast` as a process: tables, intervals, wrong rows, backtests.
+//! Tests of `forecast`: input tables, intervals, invalid rows and backtests.
 
 use std::fmt::Write as _;
 use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Output, Stdio};
 
-/// Counts per hour with quiet nights, from an origin.
+/// Returns a table of hourly counts that are low at night.
 fn table(days: usize, name: &str) -> String {
     let mut text = String::from("series,t,value\n");
     for hour in 0..days * 24 {
@@ -64,7 +64,7 @@ fn a_table_of_people_and_standard_input_serve_too() {
     let done = child.wait_with_output().unwrap();
     assert!(done.status.success());
     let text = String::from_utf8_lossy(&done.stdout).into_owned();
-    // Days have over 20 an hour.
+    // Daytime counts exceed 20 per hour.
     assert!(text.contains("gate") && text.contains("critical"), "{text}");
 }
 

@@ -1,4 +1,5 @@
-//! Thousands of strangers at the door of a node, who say nothing, or nonsense, or half a greeting.
+//! Tests a node's peer listener against thousands of unauthenticated connections that send nothing,
+//! garbage or half a handshake.
 
 use crate::cluster::until;
 use crate::nodes::World;
@@ -8,15 +9,15 @@ use std::net::{SocketAddr, TcpStream};
 use std::process::Command;
 use std::time::Duration;
 
-/// Strangers, all at a time.
+/// Number of simultaneous unauthenticated connections.
 const STRANGERS: usize = 3_000;
 
-/// KiB by which the node's memory may grow: 256 handshakes, some tens of KiB each, and what the
-/// allocator keeps.
+/// Allowed growth of the node's memory in KiB: 256 handshakes of a few tens of KiB each, plus
+/// allocator overhead.
 const GROWTH_KIB: u64 = 64 << 10;
 
-/// The first flight of TLS 1.3: a record of a handshake, a ClientHello, and half of what it
-/// announces.
+/// A truncated TLS 1.3 first flight: a handshake record with a ClientHello that is shorter than its
+/// announced length.
 const HALF_HELLO: [u8; 48] = {
     let mut hello = [0x5a; 48];
     let head = [0x16, 3, 1, 0, 0x80, 1, 0, 0, 0x7c, 3, 3];
@@ -28,7 +29,7 @@ const HALF_HELLO: [u8; 48] = {
     hello
 };
 
-/// Lets this process open so many files, if it may.
+/// Tries to raise this process's open file limit to `files`.
 fn may_open(files: usize) -> bool {
     let own = std::process::id().to_string();
     let limit = format!("--nofile={files}:{files}");
@@ -36,7 +37,7 @@ fn may_open(files: usize) -> bool {
     raised.is_ok_and(|s| s.success())
 }
 
-/// KiB of memory that a process has now.
+/// Returns the resident memory of a process in KiB.
 fn resident(process: u32) -> u64 {
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap();
     let line = status.lines().find(|l| l.starts_with("VmRSS:")).unwrap();
@@ -45,7 +46,7 @@ fn resident(process: u32) -> u64 {
 
 #[test]
 fn thousands_of_strangers_cost_little_and_keep_no_member_out() {
-    // The nodes are started with the limits that there were.
+    // Start the nodes before raising the file limit, so that they run with the original one.
     let mut world = World::start();
     world.agree("before");
     if !may_open(STRANGERS + 2_000) {
@@ -64,7 +65,7 @@ fn thousands_of_strangers_cost_little_and_keep_no_member_out() {
         for n in 0..500 {
             let connected = TcpStream::connect_timeout(&address, Duration::from_secs(10));
             let mut stranger = connected.expect("the door takes connections");
-            // Who was pushed out already hears of it here.
+            // The write fails if the node has already evicted this connection.
             let _gone = match n % 3 {
                 0 => Ok(()),
                 1 => stranger.write_all(&[0xa5; 600]),
@@ -73,7 +74,7 @@ fn thousands_of_strangers_cost_little_and_keep_no_member_out() {
             strangers.push(stranger);
         }
         most = most.max(resident(process));
-        // Meanwhile the cluster goes on.
+        // The cluster keeps committing in the meantime.
         if strangers.len() % 1_000 == 0 {
             world.agree(&format!("with-{}", strangers.len()));
         }
@@ -82,7 +83,7 @@ fn thousands_of_strangers_cost_little_and_keep_no_member_out() {
         let now = member(&world);
         let refused = |s: &Value| s["connections"]["refused"].as_u64();
         let strangers = refused(&now)? - refused(&before)?;
-        // The last of them are waited for as long as a greeting may take.
+        // The last connections are counted only when their handshake times out.
         (strangers >= STRANGERS as u64).then_some(now)
     });
     most = most.max(resident(process));

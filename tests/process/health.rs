@@ -1,4 +1,4 @@
-//! What a node says of itself before it hurts: its log, its certificate, its clock.
+//! Tests of a node's early warnings: its log, certificate expiry and clock skew.
 
 use crate::cluster::{Up, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
@@ -19,7 +19,7 @@ use std::time::{Duration, SystemTime};
 
 const DAY: Duration = Duration::from_secs(24 * 3_600);
 
-/// A node whose log is a file, ended with the test.
+/// A node that logs to a file and is killed on drop.
 struct Node(Child);
 
 impl Node {
@@ -40,7 +40,7 @@ impl Drop for Node {
     }
 }
 
-/// The first line of a log with these words, once it is there.
+/// Waits for the first log line that contains `needle`, and returns it.
 fn line(log: &Path, words: &str) -> String {
     until(words, || {
         let log = fs::read_to_string(log).ok()?;
@@ -68,7 +68,7 @@ fn a_node_logs_what_it_warns_of_with_the_time_and_is_quiet_else() {
     let shape: String = time.chars().map(|c| if c.is_ascii_digit() { '0' } else { c }).collect();
     assert!(shape.starts_with("0000-00-00T00:00:00") && shape.ends_with('Z'), "{warned}");
     assert!(rest.trim_start().starts_with("WARN"), "{warned}");
-    // Neither joining nor ending is worth a warning.
+    // Neither joining nor shutting down should log a warning.
     signal(&up.child, "TERM");
     for name in ["eu-1", "eu-2"] {
         until("it ends", || processes(at, name).is_empty().then_some(()));
@@ -77,7 +77,7 @@ fn a_node_logs_what_it_warns_of_with_the_time_and_is_quiet_else() {
         assert!(troubles.clone().all(|line| line.contains("is barred")), "{log}");
     }
     drop(up);
-    // For programs.
+    // The same warning in JSON format.
     let _node = Node::start(at, &["--log-format", "json"], "json.log");
     until("it answers", || run(at, &["cluster", "members"]).status.success().then_some(()));
     assert!(!refused().status.success());
@@ -86,7 +86,7 @@ fn a_node_logs_what_it_warns_of_with_the_time_and_is_quiet_else() {
     assert!(warned["message"].is_string() && warned["timestamp"].is_string(), "{warned}");
 }
 
-/// Gives the node of a folder a certificate of 90 days that was issued so many days ago.
+/// Issues `name` a 90-day certificate that is backdated by `days`.
 fn age(at: &Path, name: &str, days: u32) {
     let folder = at.join("watchfire-cluster");
     let identity = match name {
@@ -100,7 +100,7 @@ fn age(at: &Path, name: &str, days: u32) {
     write_made(&of("pem"), &of("key"), &made).unwrap();
 }
 
-/// What is told of the node, once it answers.
+/// Waits until eu-1 responds, and returns its status.
 fn told(at: &Path) -> Value {
     until("it answers", || {
         let all = run(at, &["cluster", "status", "--output", "json"]);
@@ -163,7 +163,7 @@ fn a_clock_that_is_off_is_told_of_by_its_node_alone() {
     }
 }
 
-/// `watchfire ca serve`, which renews certificates.
+/// Starts `watchfire ca serve` and returns the process and its address.
 fn serve(at: &Path) -> (Node, String) {
     let mut child = watchfire(at)
         .args(["ca", "serve", "--folder", "watchfire-cluster", "--listen", "127.0.0.1:0"])
@@ -193,7 +193,7 @@ fn a_node_renews_its_certificate_and_goes_on_with_it() {
         let renew = text.lines().find(|line| line.contains("renew = ")).unwrap().to_owned();
         fs::write(&config, text.replace(&renew, &format!("renew = {address:?}"))).unwrap();
     };
-    // Nobody is there at first.
+    // At first, nothing listens at the renewal address.
     renews("127.0.0.1:9");
     age(at, "eu-1", 61);
     let node = Node::start(at, &[], "eu-1.log");
@@ -210,7 +210,7 @@ fn a_node_renews_its_certificate_and_goes_on_with_it() {
     assert_eq!(fs::read(at.join("watchfire-cluster/eu-1.pem")).unwrap(), configured);
     let kept = fs::metadata(at.join("watchfire-cluster/eu-1/renewed.pem")).unwrap();
     assert_eq!(kept.permissions().mode() & 0o777, 0o600);
-    // Who is no member gets none, nor who is barred.
+    // Non-members and barred names get no certificate.
     let mut stranger = node_config(&config).unwrap();
     stranger.data = at.join("stranger");
     for file in [&mut stranger.tls.certificate, &mut stranger.tls.key] {
@@ -228,7 +228,7 @@ fn a_node_renews_its_certificate_and_goes_on_with_it() {
     assert!(refused().contains("is barred"), "{}", refused());
     line(&at.join("ca.log"), "spiffe://dev/node/eu/eu-9 gets no new certificate");
     assert!(!renewal.data.exists());
-    // The authority is replaced: what it signs from then on is of the new one.
+    // After a CA rotation, renewed certificates are signed by the new CA.
     age(at, "eu-1", 61);
     drop(node);
     fs::remove_file(at.join("watchfire-cluster/eu-1/renewed.pem")).unwrap();
@@ -241,7 +241,7 @@ fn a_node_renews_its_certificate_and_goes_on_with_it() {
     let authority = read(&at.join("watchfire-cluster/ca.pem")).unwrap();
     assert!(accepted(&authority, &renewed, SystemTime::now()).is_ok());
     age(at, "operator", 1);
-    // After the end of the first one, and without the authority.
+    // The renewed certificate still works once the original has expired and the CA is offline.
     drop((node, ca));
     age(at, "eu-1", 91);
     let _node = Node::start(at, &[], "eu-1.log");

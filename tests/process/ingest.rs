@@ -1,4 +1,4 @@
-//! Every record that a sender pushes is analyzed once, or rejected with a reason.
+//! Tests that every record a sender pushes is either analyzed once or rejected with a reason.
 
 mod accounting;
 mod nats;
@@ -43,7 +43,7 @@ impl Site {
         std::fs::write(&path, std::fs::read_to_string(&path).unwrap() + tables).unwrap();
     }
 
-    /// Posts to a node, and retries as a shipper does until the response is final.
+    /// Posts to a node, retrying like a log shipper until the response is final.
     fn post(&self, node: u16, path: &str, headers: &str, body: &[u8]) -> (u16, Value) {
         let headers = format!("{}\r\n{headers}", self.shipper);
         until("the node responds", || {
@@ -56,7 +56,7 @@ impl Site {
         value(&metrics(self.port + node, &self.viewer), series).unwrap_or_default() as u64
     }
 
-    /// Returns the brute force findings about an address, once there is one.
+    /// Waits for brute-force findings about an address, and returns them.
     fn findings(&self, address: &str) -> Vec<Value> {
         until("the attack is found", || {
             let found = findings(&self.at, address);
@@ -87,7 +87,7 @@ fn post(node: u16, path: &str, headers: &str, body: &[u8]) -> Option<(u16, Value
     stream.set_read_timeout(Some(Duration::from_secs(120))).unwrap();
     let head = format!("POST {path} HTTP/1.1\r\nHost: node\r\nConnection: close\r\n{headers}");
     stream.write_all(format!("{head}Content-Length: {}\r\n\r\n", body.len()).as_bytes()).ok()?;
-    // A node that refuses a request responds before it has read the body.
+    // A node that rejects a request responds before it has read the body.
     let _ = stream.write_all(body);
     let mut response = Vec::new();
     let _ = stream.read_to_end(&mut response);
@@ -146,7 +146,7 @@ fn retry_with_a_key_counts_once_at_any_node_and_after_a_restart() {
     names.iter().for_each(|name| nodes.kill(name));
     names.iter().for_each(|name| nodes.start(name));
     assert_eq!(site.post(0, LOGS, first, log.as_bytes()).1["events"], 100);
-    // The same key with other records is another request.
+    // The same key with different records is a different request.
     site.post(0, LOGS, first, attack("198.51.100.9", 7).as_bytes());
     site.expect_events(7);
 }

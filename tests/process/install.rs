@@ -1,4 +1,4 @@
-//! docs/install.md, word by word: its commands run as they stand, on machines that are made for it.
+//! Runs the commands in `docs/install.md` verbatim on simulated machines.
 
 use std::fs;
 use std::path::Path;
@@ -8,15 +8,15 @@ fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// The blocks of commands in a page.
+/// Returns the shell code blocks of a Markdown page.
 fn commands(page: &str) -> Vec<String> {
     let text = fs::read_to_string(root().join(page)).unwrap();
     let blocks = text.split("\n```sh\n").skip(1);
     blocks.map(|rest| rest.split_once("```").unwrap().0.to_owned()).collect()
 }
 
-/// Runs scripts on the machines of `install/machines`, which says what is not as in earnest there.
-/// What they print; nothing where such machines cannot be made.
+/// Runs scripts on the machines that `install/machines` sets up; that script documents how they
+/// differ from real ones. Returns the output, or `None` if this host cannot create such machines.
 fn on_machines(scripts: &[String]) -> Option<String> {
     let isolated = ["--mount", "--net", "--pid", "--fork", "--kill-child", "--mount-proc"];
     let unshare = || {
@@ -54,7 +54,7 @@ fn on_machines(scripts: &[String]) -> Option<String> {
 fn the_page_leads_from_an_empty_machine_to_services_in_three_regions() {
     let mut steps = commands("docs/install.md");
     assert_eq!(steps.len(), 10, "{steps:#?}");
-    // All of it is there in the end, and no node runs as root.
+    // Finally, check that all nodes are members and that none runs as root.
     steps.push(
         "watchfire cluster members --cluster etc/operator.toml\n\
          for node in eu-1 eu-2 us-1 ap-1; do\n\

@@ -1,4 +1,4 @@
-//! A node that joins a cluster of processes with a token.
+//! Tests of joining a multi-process cluster with an invitation token.
 
 use crate::cluster::{Up, ports, run, text, until};
 use crate::command::watchfire;
@@ -11,7 +11,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::path::Path;
 use std::process::{Child, Output, Stdio};
 
-/// An invitation that waits, and its token.
+/// A running `ca invite` process and its token.
 struct Invited {
     child: Child,
     out: BufReader<std::process::ChildStdout>,
@@ -39,7 +39,7 @@ impl Invited {
         Self { child, out, token }
     }
 
-    /// How it ends, and what it says.
+    /// Waits for the process to exit, and returns whether it succeeded and its output.
     fn ends(mut self) -> (bool, String) {
         let mut said = String::new();
         std::io::Read::read_to_string(&mut self.out, &mut said).unwrap();
@@ -52,7 +52,7 @@ fn join(at: &Path, token: &str, folder: &str) -> Output {
     run(at, &["join", token, "--folder", folder, "--listen", "127.0.0.1:1", "--prepare"])
 }
 
-/// Joining fails with these words, and nothing is written.
+/// Asserts that joining fails with the `expected` message and writes nothing.
 fn refused(at: &Path, token: &str, told: &str) {
     let output = join(at, token, "nothing");
     let error = text(&output.stderr);
@@ -78,7 +78,8 @@ fn a_node_joins_with_a_token_that_is_good_once() {
         .unwrap();
     let (done, said) = invited.ends();
     assert!(done && said.contains("eu-2 has its certificate"), "{said}");
-    // The first again: nobody is there any more. Meanwhile the node comes to be a member.
+    // The token cannot be reused, because the inviter has exited. Meanwhile the node becomes a
+    // member.
     refused(at, &token, "does not answer");
     until("it is a member", || {
         let all = run(at, &["cluster", "members", "--output", "json"]);
@@ -90,7 +91,7 @@ fn a_node_joins_with_a_token_that_is_good_once() {
     assert_eq!(mode & 0o777, 0o600);
     let check = run(at, &["config", "check", "new/node.toml"]);
     assert!(check.status.success(), "{}", text(&check.stderr));
-    // The key was made there: the authority's folder has none of it.
+    // The node generated its own key, so the CA directory has no copy.
     assert!(!at.join("watchfire-cluster/eu-2.key").exists());
     drop(node.stdin.take());
     let ended = node.wait_with_output().unwrap();
@@ -109,7 +110,7 @@ fn what_is_wrong_with_a_token_is_told_and_nothing_is_written() {
     let token = invited.token.clone();
     refused(at, &token[..token.len() - 2], "incomplete");
     refused(at, "hello", "incomplete");
-    // Garbage at its door, and a connection that says nothing.
+    // Send garbage to the inviter's listener, and hold an idle connection open.
     let door = token.parse::<Token>().unwrap().address;
     let mut garbage = TcpStream::connect(&door).unwrap();
     garbage.write_all(&[0x16; 4_000]).unwrap();
@@ -121,7 +122,7 @@ fn what_is_wrong_with_a_token_is_told_and_nothing_is_written() {
     };
     refused(at, &changed(&|t| t.pin[3] ^= 1), "not the authority");
     refused(at, &changed(&|t| t.secret.0[3] ^= 1), "another invitation");
-    // Somebody else listens there.
+    // A different server listens at the token's address.
     let other = TcpListener::bind(("127.0.0.1", 0)).unwrap();
     let elsewhere = other.local_addr().unwrap().to_string();
     let stranger = std::thread::spawn(move || {
@@ -130,14 +131,14 @@ fn what_is_wrong_with_a_token_is_told_and_nothing_is_written() {
     });
     refused(at, &changed(&|t| t.address.clone_from(&elsewhere)), "not the authority");
     stranger.join().unwrap();
-    // It is good still, once.
+    // The token is still valid, but only once.
     let output = join(at, &token, "good");
     assert!(output.status.success(), "{}", text(&output.stderr));
     assert!(text(&output.stdout).contains("spiffe://test/node/eu/eu-2"));
     assert!(invited.ends().0);
     let there = join(at, &token, "good");
     assert!(text(&there.stderr).contains("already exists"), "{}", text(&there.stderr));
-    // Wrong tokens end an invitation.
+    // Repeated wrong tokens cancel the invitation.
     let invited = Invited::start(at, "ca", &seeds);
     let mut wrong: Token = invited.token.parse().unwrap();
     wrong.secret.0[0] ^= 1;
@@ -147,7 +148,7 @@ fn what_is_wrong_with_a_token_is_told_and_nothing_is_written() {
     }
     let (done, said) = invited.ends();
     assert!(!done && said.contains("somebody else tries to join"), "{said}");
-    // Nobody comes in time, and who comes later is told so.
+    // The invitation expires unused, and a late attempt gets an expiry error.
     let invited = Invited::start(at, "ca", &["--seeds", "127.0.0.1:9", "--for", "1s"]);
     let late = invited.token.clone();
     let (done, said) = invited.ends();

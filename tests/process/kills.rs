@@ -1,6 +1,5 @@
-//! Nodes, their leader and all of them are killed again and again while clients write to the
-//! control log: nothing that was acknowledged is lost or done twice, and all logs are equal in the
-//! end.
+//! Repeatedly kills followers, the leader or all nodes while clients write to the control log. No
+//! acknowledged write may be lost or applied twice, and all logs must be equal at the end.
 
 use crate::cluster::{Up, leader, ports, run, until};
 use crate::command::{signal, watchfire};
@@ -19,16 +18,16 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 use threat::entropy::Rng;
 
-/// Clients, each of which writes its own flag, one number after the other.
+/// Number of clients. Each writes increasing numbers to its own flag.
 const CLIENTS: usize = 8;
 
-/// A client reads its flag after so many writes.
+/// A client reads its flag back after this many writes.
 const READ_EVERY: u64 = 20;
 
-/// How long a client waits for an answer before it asks another node the same again.
+/// Time that a client waits for a response before retrying on another node.
 const PATIENCE: Duration = Duration::from_secs(2);
 
-/// How long a cluster may take to go on after its nodes are back.
+/// Time that the cluster may take to accept writes again after its nodes restart.
 const BACK: Duration = Duration::from_secs(60);
 
 #[test]
@@ -42,7 +41,7 @@ fn two_hundred_kills_lose_nothing_acknowledged() {
     survives(ports(15), &["--nodes", "3"], 200);
 }
 
-/// What clients have been told, and whether they are to end.
+/// State shared with the clients: their acknowledged writes and the stop flag.
 #[derive(Default)]
 struct Written {
     acknowledged: [AtomicU64; CLIENTS],
@@ -55,7 +54,7 @@ impl Written {
     }
 }
 
-/// Clients that write to the control log until they are ended.
+/// Clients that write to the control log until they are stopped.
 pub struct Load {
     written: Arc<Written>,
     clients: std::thread::JoinHandle<()>,
@@ -68,7 +67,7 @@ impl Load {
         Self { written, clients: std::thread::spawn(move || write_all(&config, &own)) }
     }
 
-    /// How many writes each client was acknowledged.
+    /// Returns each client's number of acknowledged writes.
     pub fn acknowledged(&self) -> [u64; CLIENTS] {
         self.written.all()
     }
@@ -77,7 +76,7 @@ impl Load {
         assert!(!self.clients.is_finished(), "a client has ended");
     }
 
-    /// Waits until each client was acknowledged something new.
+    /// Waits until every client has had a new write acknowledged.
     pub fn advances(&self) {
         let (before, since) = (self.acknowledged(), Instant::now());
         while !before.iter().zip(self.acknowledged()).all(|(before, now)| now > *before) {
@@ -87,7 +86,8 @@ impl Load {
         }
     }
 
-    /// Ends them, and sees that all logs are equal and have what was acknowledged; how much it was.
+    /// Stops the clients and asserts that all logs are equal and contain every acknowledged write.
+    /// Returns the number of writes.
     pub fn end(self, nodes: &Nodes) -> u64 {
         self.written.over.store(true, Ordering::SeqCst);
         self.clients.join().unwrap();
@@ -122,7 +122,7 @@ fn survives(port: u16, more: &[&str], cycles: usize) {
     println!("{} commands acknowledged", load.end(&nodes));
 }
 
-/// The nodes of a cluster, which end with the test.
+/// A cluster's node processes, which exit when this is dropped.
 pub struct Nodes {
     at: PathBuf,
     running: BTreeMap<String, Child>,
@@ -130,7 +130,7 @@ pub struct Nodes {
 }
 
 impl Nodes {
-    /// Ends a cluster and starts its nodes anew.
+    /// Stops an `up` cluster and restarts its nodes as children of the test.
     pub fn take_over(mut up: Up, at: &Path) -> Self {
         signal(&up.child, "TERM");
         up.child.wait().unwrap();
@@ -173,7 +173,8 @@ impl Nodes {
         child.wait().unwrap();
     }
 
-    /// All, the leader (any, while there is none), or up to three.
+    /// Picks the nodes to kill: all of them, the leader (any node if there is none), or up to three
+    /// at random.
     fn victims(&self, rng: &mut Rng) -> BTreeSet<String> {
         match rng.below(6) {
             0 => self.names.iter().cloned().collect(),
@@ -189,7 +190,7 @@ impl Nodes {
         self.names[rng.below(self.names.len())].clone()
     }
 
-    /// Waits until all nodes have the same log, and gives its flags.
+    /// Waits until all nodes have the same log, and returns the flags.
     fn settle(&self) -> BTreeMap<String, String> {
         until("all logs are equal", || {
             let output = run(&self.at, &["cluster", "status", "--output", "json"]);
@@ -250,7 +251,7 @@ async fn write(links: &node::bootstrap::Links, nodes: &[String], n: usize, writt
     }
 }
 
-/// What a majority knows of a flag.
+/// Reads a flag with a linearizable read.
 async fn read(links: &node::bootstrap::Links, nodes: &[String], name: &str) -> String {
     loop {
         let asked = ControlRequest::Flags { linearizable: true };

@@ -1,11 +1,11 @@
-//! Exceptions and indicators as people type them.
+//! Tests of the `exceptions` and `indicators` commands.
 
 use crate::command::watchfire;
 use crate::conn::{Conn, SCAN_EVERY};
 use serde_json::Value;
 use std::path::Path;
 
-/// What the command prints; it has to succeed.
+/// Runs a command that must succeed, and returns its standard output.
 fn told(folder: &Path, arguments: &[&str]) -> String {
     let output = watchfire(folder).args(arguments).output().unwrap();
     let errors = String::from_utf8_lossy(&output.stderr);

@@ -1,15 +1,15 @@
-//! Labels: what an analyst says of a finding changes the next run, and can be taken back.
+//! Tests that labelling a finding affects the next run and can be undone.
 
 use crate::command::watchfire;
 use crate::conn::Conn;
 use serde_json::Value;
 use std::path::Path;
 
-/// An event like no other in the benign log, of which no rule knows.
+/// An event that is unlike any in the benign log and matches no rule.
 const ODD: &str = "1767600900.000000\tODD1\t10.0.0.7\t50123\t10.0.1.77\t47808\tudp\t-\t\
     4000.5\t77\t9000111\tSHR\t900\t99000\t9000\t9990000\n";
 
-/// Where it stands in the log.
+/// The line number of that event in the log.
 const ODD_LINE: usize = 208;
 
 fn ran(folder: &Path, arguments: &[&str]) -> String {
@@ -19,7 +19,7 @@ fn ran(folder: &Path, arguments: &[&str]) -> String {
     String::from_utf8(told).unwrap()
 }
 
-/// The finding of the odd event: its id, the bundle that judged it, and its score.
+/// Runs `detect` and returns the anomalous event's finding ID, bundle and score.
 fn detect(folder: &Path, output: &str) -> (String, String, f64) {
     let run = ["detect", "--baseline", "good.log", "--state", "st", "--budget", "0.1%", "--quiet"];
     ran(folder, &[&run[..], &["--output", output, "odd.log"]].concat());
@@ -55,7 +55,7 @@ fn a_false_positive_is_learnt_from_at_once_and_the_label_can_be_taken_back() {
     assert!(ran(at, &["label", "--list", "--state", "st"]).contains(finding.as_str()));
     let after = detect(at, "after.ndjson");
     assert!(after.2 < *score && after.1 != *bundle, "{after:?}");
-    // It is explained by the models that judge it now.
+    // The explanation uses the retrained models.
     let verified = ran(at, &["explain", "--verify", finding, "--state", "st"]);
     assert!(verified.contains("verify inputs: identical"), "{verified}");
     assert!(verified.contains(after.1.as_str()), "{verified}");

@@ -1,4 +1,5 @@
-//! A cluster of processes learns what it had no models for, whatever ends meanwhile.
+//! Tests that a multi-process cluster trains models for new event classes, even when nodes are
+//! killed along the way.
 
 use crate::api::{admin, ask, kill};
 use crate::bundle::{list, run, uses};
@@ -15,10 +16,11 @@ use std::time::{Duration, Instant};
 
 const NODES: [&str; 3] = ["ap-1", "eu-1", "us-1"];
 
-/// Training gets what other tests leave of the processors.
+/// Generous, because training gets only the CPU time that other tests leave.
 const PATIENCE: Duration = Duration::from_secs(300);
 
-/// The logs of all nodes: a step of milliseconds is over before anybody has asked about it.
+/// Readers for the logs of all nodes. Some steps take milliseconds, too short to observe by polling
+/// the status.
 struct Logs([File; 3]);
 
 impl Logs {
@@ -44,8 +46,8 @@ impl Logs {
     }
 }
 
-/// Kills a node. Its ports and files are free when its last thread has ended, and one that learns
-/// waits for all others of the machine.
+/// Kills a node and waits for its last thread to exit, which frees its ports and files. That can
+/// take a while, because a training thread yields to all other threads on the machine.
 fn end(at: &Path, node: &str) {
     let ids = processes(at, node);
     kill(at, node);
@@ -58,7 +60,7 @@ fn end(at: &Path, node: &str) {
     until("it is gone", || ids.iter().all(is_gone).then_some(()));
 }
 
-/// Kills a node and starts it again; that ends when its standard input does.
+/// Kills a node and restarts it. The new process exits when its standard input closes.
 fn restart(at: &Path, node: &str) -> Child {
     end(at, node);
     let log = at.join(format!("watchfire-cluster/{node}.log"));
@@ -78,7 +80,7 @@ fn status(at: &Path) -> Value {
     serde_json::from_str(&said.unwrap_or_default()).unwrap_or_default()
 }
 
-/// A person activates a bundle that knows flows alone.
+/// Manually activates a bundle that has models only for flows.
 fn activate_by_hand(at: &Path) {
     std::fs::write(at.join("good.log"), Conn::log(8, 0.2, false, 3_000)).unwrap();
     said(at, "train good.log --output good.model");
@@ -112,7 +114,7 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
         logs = Logs::from_now_on(at);
     }
     let began = Instant::now();
-    // One that was registered just before a kill may be left as it is.
+    // A bundle that was registered just before a kill may be abandoned.
     let version = loop {
         if let Some(version) = status(at)["rollingOut"].as_u64() {
             break version;
@@ -135,14 +137,15 @@ fn a_better_bundle_is_learnt_and_reaches_all_whatever_ends() {
     answers_about_its_models(at, port, &cookie, version);
 }
 
-/// Feeds the cluster until all use a bundle, and kills its leader at each further stage.
+/// Feeds the cluster until all nodes use the bundle, killing the leader at each further stage.
 fn reaches_all(at: &Path, version: u64) -> Vec<Child> {
     let (began, mut stages, mut started) = (Instant::now(), vec!["canary", "active"], Vec::new());
     for round in 0.. {
         let stage = list(at)["bundles"][version.to_string()]["stage"].clone();
         if let Some((place, node)) = stages.iter().position(|it| stage == *it).zip(leader(at)) {
             if stages.remove(place) == "active" {
-                // A cycle whose end was not told runs again now.
+                // Pin the bundle, because a cycle whose completion was not recorded would run
+                // again.
                 said(at, "learning pin");
             }
             started.push(restart(at, &node));
@@ -198,7 +201,7 @@ fn time_and_labels_begin_cycles_and_new_devices_are_told() {
     let told = said(at, "learning inspect");
     assert!(told.contains("10.77.0.2 (200 events): this device is new"), "{told}");
 
-    // The last cycle becomes older than it is.
+    // Backdate the last cycle.
     let begins_after = |hours: i64, cause: &str| {
         let mut last = status(at)["cycles"][0].clone();
         let number = last["number"].as_u64().unwrap();
@@ -212,7 +215,7 @@ fn time_and_labels_begin_cycles_and_new_devices_are_told() {
     begins_after(25, "schedule");
     said(at, "generate --out day --hours 0.2 --campaign scan");
     said(at, "send day/conn.log --quiet");
-    // Findings of other nodes may be here sooner.
+    // Findings from other nodes may arrive first.
     let finding = until("the scan is known", || {
         let all = ask("GET /api/v1/findings", Value::Null).2;
         let is_scan = |it: &&Value| it.to_string().contains("T1046");

@@ -1,4 +1,5 @@
-//! Losses and reached limits appear in `/metrics`, `cluster status` and the summary of `detect`.
+//! Tests that losses and reached limits appear in `/metrics`, `cluster status` and the summary of
+//! `detect`.
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
@@ -37,7 +38,7 @@ pub fn lost(metrics: &str, kind: &str) -> Option<f64> {
     value(metrics, &format!("watchfire_losses_total{{kind=\"{kind}\"}}"))
 }
 
-/// Returns the warnings of all nodes in `cluster status`, one on each line.
+/// Returns the warnings of all nodes in `cluster status`, one per line.
 pub fn warnings(at: &Path) -> String {
     let output = run(at, &["cluster", "status", "--output", "json"]);
     let status: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
@@ -180,7 +181,7 @@ fn detect_summary_counts_its_losses() {
     let summary = json_output(at, &["detect", "--json", "many.log"]);
     assert_eq!(summary["losses"], json!({ "indicator_hit_dropped": 3 }));
 
-    // Each day is a further timeline of the same address, on a host with its own clock.
+    // Each day opens another timeline for the same address, on a host with its own clock.
     let days = (0..8).map(|day| {
         sshd(-day * 86_400, &format!("web{day}"), "Failed password for root from 45.2.0.3")
     });

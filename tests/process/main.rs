@@ -1,7 +1,7 @@
-//! Black-box tests of the `watchfire` binary: exit codes, signals, kills, shared state.
+//! Black-box tests of the `watchfire` binary: exit codes, signals, kills and shared state.
 //!
-//! What is inside of a process is tested where it is; here are only things that need a process.
-//! `cargo test --test process -- --ignored` runs fifty kills instead of ten.
+//! Only behavior that needs a real process is tested here; internals are tested in their own
+//! crates. `cargo test --test process -- --ignored` runs fifty kills instead of ten.
 
 #![allow(missing_docs, clippy::unwrap_used, clippy::expect_used, reason = "a test binary")]
 

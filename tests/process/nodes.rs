@@ -1,4 +1,5 @@
-//! Three nodes of three regions, each a process of its own that a test can end and start again.
+//! A test fixture with three nodes in three regions, each a separate process that a test can stop
+//! and restart.
 
 use crate::cluster::{text, until};
 use crate::command::{signal, watchfire};
@@ -10,10 +11,10 @@ use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::atomic::{AtomicU16, Ordering};
 
-/// The nodes.
 pub const NAMES: [&str; 3] = ["eu-1", "us-1", "ap-1"];
 
-/// Fails a sync with EIO while a file is there, and has a clock run ahead by `AHEAD` seconds.
+/// An `LD_PRELOAD` shim. It fails syncs with EIO while the file named by `FAULT` exists, and
+/// advances the wall clock by `AHEAD` seconds.
 const SHIM: &str = r#"
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -38,7 +39,8 @@ int clock_gettime(clockid_t clock, struct timespec *now) {
 }
 "#;
 
-/// Three free ports of the 20th thousand, for each caller in this process other ones.
+/// Returns the first of three free ports from 20,000 upward. Successive callers in this process get
+/// different ranges.
 fn ports() -> u16 {
     static CALLERS: AtomicU16 = AtomicU16::new(0);
     let first = 20_000 + CALLERS.fetch_add(1, Ordering::Relaxed) % 8 * 120;
@@ -48,13 +50,13 @@ fn ports() -> u16 {
     found.expect("there are no three free ports")
 }
 
-/// Three nodes of three regions, each a process.
+/// Three node processes in three regions.
 pub struct World {
     folder: tempfile::TempDir,
     pub nodes: BTreeMap<&'static str, Child>,
-    /// What syncs fail and clocks are off by, where there is a C compiler.
+    /// The compiled fault injection shim, if a C compiler is available.
     pub shim: Option<PathBuf>,
-    /// Flags that were acknowledged.
+    /// The flags whose writes were acknowledged.
     flags: BTreeSet<String>,
 }
 
@@ -67,7 +69,7 @@ impl Drop for World {
     }
 }
 
-/// Runs a command to its end; what it says.
+/// Runs a command that must succeed, and returns all of its output.
 pub fn done(command: &mut Command) -> String {
     let output = command.output().unwrap();
     let said = text(&output.stdout) + &text(&output.stderr);
@@ -99,7 +101,7 @@ impl World {
                     config = config.replace("0.0.0.0:7800", &address);
                 }
             }
-            // The founder, too, can join anew.
+            // Give the first node seeds too, so that it can rejoin.
             let others: Vec<String> =
                 (port..port + 3).map(|p| format!("\"127.0.0.1:{p}\"")).collect();
             let seeds = format!("seeds = [{}]", others.join(", "));
@@ -180,7 +182,7 @@ impl World {
         });
     }
 
-    /// Waits until a node has ended by itself, with an error; gives what it said.
+    /// Waits until a node exits with code 1 on its own, and returns its output.
     pub fn ends(&mut self, name: &str) -> String {
         let status =
             until("the node ends", || self.nodes.get_mut(name).unwrap().try_wait().unwrap());
@@ -203,7 +205,7 @@ impl World {
         if output.status.success() { Ok(said) } else { Err(said + &text(&output.stderr)) }
     }
 
-    /// Has a command acknowledged.
+    /// Sets a flag and waits until the write is acknowledged.
     pub fn agree(&mut self, flag: &str) {
         until("the others agree", || self.cluster(&["flag", flag, "1"]).ok());
         self.flags.insert(flag.to_owned());
@@ -215,7 +217,8 @@ impl World {
         serde_json::from_slice(&command.output().unwrap().stdout).unwrap_or_default()
     }
 
-    /// Waits until all three know the same, and all that was acknowledged.
+    /// Waits until all three nodes have the same state, and asserts that it includes every
+    /// acknowledged flag.
     pub fn alike(&self) {
         until("all know the same", || {
             let all = self.status();
@@ -239,7 +242,7 @@ impl World {
     }
 }
 
-/// The shim, where there is a compiler.
+/// Compiles the shim, or returns `None` if there is no C compiler.
 fn compile(at: &Path) -> Option<PathBuf> {
     let (source, shim) = (at.join("shim.c"), at.join("shim.so"));
     fs::write(&source, SHIM).unwrap();

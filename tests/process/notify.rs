@@ -1,5 +1,4 @@
-//! Findings told elsewhere: a program gets each of them by a signed request, whatever happens to
-//! it.
+//! Tests that a webhook receives every finding in a signed request, even across outages.
 
 use crate::api::ask;
 use crate::cluster::{Up, ports, run, text, until};
@@ -12,7 +11,7 @@ use std::io::{Read as _, Write as _};
 use std::net::TcpListener;
 use std::path::Path;
 
-/// What a program got.
+/// A request received by the mock webhook.
 struct Got {
     id: String,
     body: Value,
@@ -24,7 +23,8 @@ impl Got {
     }
 }
 
-/// The next request to a program, which checks who it is from. It may end without an answer.
+/// Accepts the next webhook request and verifies its signature. Unless `respond` is set, closes the
+/// connection without a response.
 fn next(program: &TcpListener, secret: &str, answers: bool) -> Got {
     program.set_nonblocking(true).unwrap();
     let (mut stream, _) = until("a request", || program.accept().ok());
@@ -58,7 +58,7 @@ fn field(head: &str, name: &str) -> String {
     fields.find(|(known, _)| known.eq_ignore_ascii_case(name)).unwrap().1.to_owned()
 }
 
-/// A log in which something is wrong with a host.
+/// Sends a "security log cleared" event for `host`.
 fn clear_log(node: u16, key: &str, host: &str) {
     let cleared = json!({
         "EventTime": "2026-12-22T05:00:00Z", "Hostname": host, "EventID": 1102,
@@ -68,7 +68,7 @@ fn clear_log(node: u16, key: &str, host: &str) {
     assert_eq!(status, 200, "{told}");
 }
 
-/// The console and programs add targets over the API, which gives no secret back.
+/// Checks that channels can be added through the API, and that the API never returns their secrets.
 fn the_api_takes_secrets_and_gives_none(at: &Path, node: u16) {
     let made = run(at, &["access", "key", "engineer", "--role", "detection-engineer"]);
     let key = text(&made.stdout).lines().next().unwrap().to_owned();
@@ -99,7 +99,7 @@ fn the_api_takes_secrets_and_gives_none(at: &Path, node: u16) {
     assert_eq!(ask(node, remove, &key, &Value::Null).unwrap().0, 204);
 }
 
-/// What is secret is in no answer and in no log.
+/// Asserts that no secret appears in any command output or log.
 fn nobody_is_told(at: &Path, secrets: &[&str]) {
     let list = run(at, &["notify", "list", "--output", "json"]);
     let log = run(at, &["notify", "log", "--output", "json"]);
@@ -124,7 +124,7 @@ fn each_finding_rings_a_signed_webhook_also_after_it_was_away() {
     let _up = Up::start(at, first, &[]);
     let made = text(&run(at, &["access", "key", "shipper", "--role", "platform-operator"]).stdout);
     let key = format!("Authorization: Bearer {}", made.lines().next().unwrap());
-    // What is there before is not told.
+    // Findings that predate the channel are not sent.
     clear_log(first, &key, "before.example");
 
     let program = TcpListener::bind("127.0.0.1:0").unwrap();
@@ -136,14 +136,14 @@ fn each_finding_rings_a_signed_webhook_also_after_it_was_away() {
     let added = text(&added.stdout);
     let secret = added.lines().next().unwrap();
 
-    // An answer that is lost has the request come again as it was.
+    // If the response is lost, the same request is retried.
     clear_log(first, &key, "ws1.example");
     let lost = next(&program, secret, false);
     let again = next(&program, secret, true);
     assert_eq!((&lost.id, lost.host()), (&again.id, again.host()));
     assert_eq!((again.host(), &again.body["type"]), ("ws1.example", &json!("finding.created")));
 
-    // Nothing is lost while the program is away, and nothing that it knows is told again.
+    // Nothing is lost while the webhook is down, and nothing already delivered is sent again.
     drop(program);
     clear_log(first, &key, "ws2.example");
     clear_log(first + 1, &key, "ws3.example");

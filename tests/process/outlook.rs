@@ -1,5 +1,4 @@
-//! `forecast --threats` as a process: from what a node of a cluster has counted, and from the state
-//! file of a run without one.
+//! Tests of `forecast --threats`, using the counts of a cluster node or of a standalone state file.
 
 use crate::cluster::{Up, ports};
 use crate::command::watchfire;
@@ -8,7 +7,7 @@ use std::fs;
 use std::path::Path;
 use std::process::{Output, Stdio};
 
-/// Ten days of logons: quiet nights, and each day an hour of guessing.
+/// Returns ten days of logons, with quiet nights and one hour of password guessing per day.
 fn log() -> String {
     let mut text = String::new();
     for hour in 0..240 {
@@ -31,7 +30,7 @@ fn log() -> String {
     text
 }
 
-/// The hour after the log's last one.
+/// The hour after the last one in the log.
 const END: &str = "2026-01-20T00:00:00Z";
 
 fn run(at: &Path, arguments: &[&str]) -> Output {
@@ -68,7 +67,7 @@ fn a_node_says_what_comes_from_what_it_has_counted() {
     assert!(!nobody.status.success());
     let why = String::from_utf8_lossy(&nobody.stderr).into_owned();
     assert!(why.contains("has counted nothing of region mars"), "{why}");
-    // Nothing is known of this year's last weeks.
+    // There are no counts for the weeks before the current time.
     let now = run(at, &["forecast", "--threats"]);
     let why = String::from_utf8_lossy(&now.stderr).into_owned();
     assert!(!now.status.success() && why.contains("--until TIME"), "{why}");

@@ -1,18 +1,20 @@
-//! `deploy/package`: what it packs is whole, the same each time, and runs where nothing else is.
+//! Tests that `deploy/package` builds complete, reproducible packages that run outside the
+//! checkout.
 
 use crate::deploy::{deploy, done};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
 
-/// Packs the program; paths and bytes of what was written.
+/// Builds the packages and returns the path and content of each.
 fn packed(out: &Path) -> Vec<(String, Vec<u8>)> {
     let said =
         done(Command::new(deploy().join("package")).arg(env!("CARGO_BIN_EXE_watchfire")).arg(out));
     said.lines().map(|path| (path.to_owned(), fs::read(path).unwrap())).collect()
 }
 
-/// An installed program finds an attack, from a folder of its own.
+/// Checks an installation under `root`: the binary detects an attack from an empty directory, and
+/// all supporting files are present.
 fn works(root: &Path) {
     let folder = tempfile::tempdir().unwrap();
     let run = |line: &str| {

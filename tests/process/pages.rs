@@ -1,4 +1,4 @@
-//! The console of a cluster of processes, in browsers.
+//! Browser tests of the web console on a multi-process cluster.
 
 use crate::browser::Driver;
 use crate::cluster::{Up, ports, processes, run, text, until};
@@ -7,11 +7,11 @@ use std::path::Path;
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-/// A log line is a threat on the page within so long, and what somebody does is seen by others: two
-/// seconds and one on a machine that has nothing else to do.
+/// Time limit for a log line to appear as a finding, and for one user's action to be visible to
+/// others. On an idle machine, these take two seconds and one second.
 const SOON: Duration = Duration::from_secs(8);
 
-/// The link that signs somebody in.
+/// Invites a user and returns the sign-in link.
 fn invited(at: &Path, name: &str, role: &str) -> String {
     let said = text(&run(at, &["access", "invite", name, "--role", role]).stdout);
     let link = said.split_whitespace().find(|word| word.contains("/sign-in#"));
@@ -36,7 +36,7 @@ fn a_person_sees_a_threat_arrive_reads_why_and_labels_it() {
         browser.sees("h1", "No open threats");
     }
 
-    // Somebody clears the security log of a host.
+    // An attacker clears a host's security log.
     let line = r#"{"EventTime":"2026-12-22T05:00:00Z","Hostname":"ws1.corp.example","EventID":1102,
         "Channel":"Security","SourceName":"Microsoft-Windows-Eventlog",
         "SubjectUserName":"<b>ann"}"#;
@@ -47,12 +47,12 @@ fn a_person_sees_a_threat_arrive_reads_why_and_labels_it() {
     ann.sees("h1", "1 open threat");
     assert!(since.elapsed() < SOON, "{:?}", since.elapsed());
 
-    // The list was empty: what came is there to be opened, with its reason.
+    // The list was empty, so the new finding can be opened directly, with its explanation.
     ann.click("#rows a");
     ann.sees("h1", "ws1.corp.example");
     ann.sees("#why", "log");
     ann.sees("#raw", "<b>ann");
-    // What is expected gets an exception, which goes when that is taken back.
+    // Labelling a finding as expected adds an exception, and undoing the label removes it.
     let exceptions = || {
         let cluster = "watchfire-cluster/operator.toml";
         text(&run(at, &["exceptions", "list", "--cluster", cluster]).stdout)
@@ -73,7 +73,7 @@ fn a_person_sees_a_threat_arrive_reads_why_and_labels_it() {
     assert!(since.elapsed() < SOON, "{:?}", since.elapsed());
     ann.sees("#told", "labelled as false positive");
 
-    // The node that serves the page is gone: it goes on at another one.
+    // When the serving node dies, the page fails over to another node.
     let here = ann.url();
     for id in processes(at, "eu-1") {
         let killed = Command::new("kill").args(["-9", &id.to_string()]).status().unwrap();
@@ -106,7 +106,7 @@ fn an_operator_stops_drains_and_rolls_back_and_others_see_it() {
         browser.sees("h1", "Nothing needs you");
     }
 
-    // A detector stays away until somebody takes that back.
+    // A stopped detector stays stopped until a user undoes the action.
     ann.types("body", "\u{e009}k\u{e000}");
     ann.types("#find input", "eu-1 bayes");
     ann.click("#find a[href*='shard%5B0%5D']");
@@ -120,7 +120,7 @@ fn an_operator_stops_drains_and_rolls_back_and_others_see_it() {
     ann.click("#told .btn");
     ben.sees("h1", "are well");
 
-    // A region hands over what it has, once its plan was read.
+    // A region is drained after its plan has been shown.
     ann.click("nav a[href='/cluster']");
     ann.click("#orders label:has([value=drain])");
     ann.sees("#orders .plan", "Note the order");
@@ -154,7 +154,7 @@ fn a_person_runs_an_experiment_and_reads_its_report() {
     ann.click("nav a[href='/chaos']");
     ann.sees("h1", "No experiment has run here");
     ann.click("#experiment-leader-loss a");
-    // All that the field proposes is marked first.
+    // Select the field's default value first, so that typing replaces it.
     ann.types("#experiment-leader-loss [name=seeds]", "\u{e009}a\u{e000}2");
     ann.click("#experiment-leader-loss .btn");
     ann.sees("h1", "2 seeds passed");
@@ -162,7 +162,7 @@ fn a_person_runs_an_experiment_and_reads_its_report() {
     ann.click("#seed-1 a");
     ann.sees("h1", "leader-loss, seed 1");
     ann.sees("table", "the control log is linearizable");
-    // The same report is there for the command line, in the folder of the node.
+    // The CLI can replay the same report from the node's directory.
     let report = "watchfire-cluster/eu-1/experiments/1/leader-loss-1.json";
     let again = run(at, &["simulate", "replay", report]);
     assert!(text(&again.stdout).contains("events again"), "{again:?}");

@@ -1,4 +1,4 @@
-//! A real Prometheus scrapes a cluster with what `deploy` has for it.
+//! Tests that a real Prometheus can scrape a cluster using the configuration in `deploy`.
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
@@ -10,7 +10,7 @@ use std::io::{BufRead as _, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
-/// Prometheus, ended with the test.
+/// A Prometheus process and its port. The process is killed on drop.
 struct Prometheus(Child, u16);
 
 impl Drop for Prometheus {
@@ -21,7 +21,7 @@ impl Drop for Prometheus {
 }
 
 impl Prometheus {
-    /// On a port that the system chose, with the configuration in a folder.
+    /// Starts Prometheus on an ephemeral port, with the configuration in `dir`.
     fn start(at: &Path) -> Self {
         let mut command = Command::new("prometheus");
         command.args(["--config.file=prometheus.yml", "--storage.tsdb.path=samples"]);
@@ -37,19 +37,19 @@ impl Prometheus {
         Self(child, port.expect("it says where it listens"))
     }
 
-    /// How many series an expression has.
+    /// Returns the number of series that an expression yields.
     fn count(&self, expression: &str) -> Option<u64> {
         let query = format!("count({expression})");
         let query: String = query.bytes().map(|byte| format!("%{byte:02X}")).collect();
         let what = format!("GET /api/v1/query?query={query}");
         let (status, _, said) = ask(self.1 - API, &what, "", &Value::Null)?;
-        // While it starts it answers 503.
+        // Prometheus responds with 503 while it starts.
         assert!([200, 503].contains(&status), "{expression}: {status}");
         said["data"]["result"][0]["value"][1].as_str()?.parse().ok()
     }
 }
 
-/// The names of metrics in a text.
+/// Returns the Watchfire metric names that occur in `text`.
 fn metrics(text: &str) -> BTreeSet<&str> {
     let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '_');
     words.filter(|word| word.starts_with("watchfire_")).collect()

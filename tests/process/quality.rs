@@ -1,10 +1,11 @@
-//! A feed that goes bad in its middle is told of; the same feed left alone is not.
+//! Tests that a source whose data degrades midway is reported, and that the unmodified source is
+//! not.
 
 use crate::command::watchfire;
 use serde_json::Value;
 use std::path::Path;
 
-/// A generated `conn.log`: its header and its records.
+/// Generates a `conn.log` and returns its header lines and records.
 fn conn(folder: &Path) -> (Vec<String>, Vec<String>) {
     let arguments = ["generate", "--out", "made", "--hours", "3", "--format", "zeek-tsv"];
     assert!(watchfire(folder).args(arguments).output().unwrap().status.success());
@@ -13,7 +14,8 @@ fn conn(folder: &Path) -> (Vec<String>, Vec<String>) {
     lines.filter(|l| !l.starts_with("#close")).partition(|l| l.starts_with('#'))
 }
 
-/// What is told of the source after `corrupt` went over the fields of the second half.
+/// Applies `corrupt` to the second half of the records, and returns the quality changes that
+/// `detect` reports.
 fn told(
     folder: &Path,
     (header, records): &(Vec<String>, Vec<String>),
@@ -75,8 +77,7 @@ fn a_corrupt_feed_is_told_and_a_clean_one_is_not() {
     found(&many, "varied", Some("service"));
     let gap = run(|at, _, fields| shift(&mut fields[at("ts")], 10_800.0));
     found(&gap, "gap", None);
-    // A file is judged in the order of its times: between those of a clock that fell back and the
-    // others there is nothing.
+    // A file is analyzed in time order, so a clock that jumps back appears as a gap.
     let back = run(|at, _, fields| shift(&mut fields[at("ts")], -86_400.0));
     found(&back, "gap", None);
 }

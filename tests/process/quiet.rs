@@ -1,5 +1,5 @@
-//! What nodes cost that have nothing to do: processor time of each, and bytes within and between
-//! regions. It measures with `ss`, and needs the machine for itself.
+//! Measures the cost of idle nodes: CPU time per node, and traffic within and between regions. Uses
+//! `ss`, and needs an otherwise idle machine.
 
 use crate::cluster::{Up, processes, run, until};
 use serde_json::Value;
@@ -11,12 +11,12 @@ use std::time::{Duration, Instant};
 
 const REGIONS: [&str; 3] = ["eu", "us", "ap"];
 
-/// Until workloads are at home and nodes know each other.
+/// Time for workloads to reach their home regions and for the nodes to discover each other.
 const SETTLED: Duration = Duration::from_secs(20);
 
 const MEASURED: Duration = Duration::from_secs(20);
 
-/// Ticks of processor time in a second.
+/// CPU clock ticks per second.
 const TICKS: f64 = 100.0;
 
 #[test]
@@ -27,7 +27,7 @@ fn idle_nodes_are_quiet_from_three_to_twenty_four() {
     }
 }
 
-/// The first of so many free ports after one another.
+/// Returns the first of `count` consecutive free ports.
 fn ports(count: usize) -> u16 {
     let free = |p: u16| TcpListener::bind(("127.0.0.1", p)).is_ok();
     let mut firsts = (10_000..12_000).step_by(count);
@@ -81,7 +81,7 @@ fn measure(a_region: usize) {
     );
 }
 
-/// Processor time of all of these, in ticks.
+/// Returns the total CPU time of the processes, in ticks.
 fn all_ticks(processes: &BTreeMap<u32, &str>) -> u64 {
     let ticks = |process: &u32| {
         let stat = std::fs::read_to_string(format!("/proc/{process}/stat")).unwrap();
@@ -91,7 +91,8 @@ fn all_ticks(processes: &BTreeMap<u32, &str>) -> u64 {
     processes.keys().map(ticks).sum()
 }
 
-/// Bytes that each socket of these processes has sent, and whether to another region.
+/// Returns the bytes sent on each socket of the processes, keyed by socket and by whether it leads
+/// to another region.
 fn sent(regions: &BTreeMap<u32, &str>) -> BTreeMap<(u64, bool), u64> {
     let output = Command::new("ss").args(["-tinpOH"]).output().expect("ss of iproute2");
     let all = String::from_utf8_lossy(&output.stdout).into_owned();

@@ -1,5 +1,5 @@
-//! Chaos experiments with real nodes: a short one passes and leaves nothing behind, and neither
-//! does one that is interrupted.
+//! Chaos experiments with real nodes: a short one passes, and neither it nor an interrupted one
+//! leaves anything behind.
 
 use crate::cluster::{text, until};
 use crate::command::{signal, watchfire};
@@ -47,7 +47,7 @@ for = "7s"
 target = "all"
 "#;
 
-/// Whether this host lets real nodes be run; what is missing is told.
+/// Returns whether this host can run real nodes, and prints the missing capability otherwise.
 fn can(at: &Path) -> bool {
     let output = watchfire(at).args(["simulate", "probe", "--json"]).output().unwrap();
     assert!(output.status.success(), "{}", text(&output.stderr));
@@ -62,7 +62,7 @@ fn can(at: &Path) -> bool {
     missing.is_none() && !all.is_empty()
 }
 
-/// Nodes whose configuration lies below a folder.
+/// Counts the node processes whose configuration is under `below`.
 fn nodes(below: &Path) -> usize {
     let below = below.to_str().unwrap();
     let all = fs::read_dir("/proc").unwrap().flatten();
@@ -124,7 +124,7 @@ fn an_interrupted_run_leaves_nothing() {
         signal(&child, word);
         child.wait().unwrap();
         until("no node is left", || (nodes(&own) == 0).then_some(()));
-        // What a killed one leaves is a folder, which the next one takes away.
+        // A killed run leaves one directory behind, which the next run removes.
         assert_eq!(fs::read_dir(&own).unwrap().count(), usize::from(word == "KILL"));
     }
 }

@@ -1,4 +1,4 @@
-//! Regions as processes: one is killed, emptied, and filled again.
+//! Tests of region failover, drain and failback with real processes.
 
 use crate::cluster::{Up, leader, ports, processes, run, until};
 use crate::command::watchfire;
@@ -8,7 +8,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-/// What a takeover may take on one machine that does other things meanwhile, too.
+/// Time limit for a failover on a machine that is also running other tests.
 const IN_TIME: Duration = Duration::from_secs(15);
 
 pub fn workloads(at: &Path) -> Option<BTreeMap<String, Value>> {
@@ -17,12 +17,13 @@ pub fn workloads(at: &Path) -> Option<BTreeMap<String, Value>> {
     Some(all["workloads"].as_object()?.clone().into_iter().collect())
 }
 
-/// Until all workloads are shared out and at home, and their owners act.
+/// Waits until all workloads are distributed, in their home regions, and served.
 pub fn until_home(at: &Path) -> BTreeMap<String, Value> {
     until("all workloads are at home", || {
         let all = workloads(at)?;
         let home = |w: &Value| w["served"] == true && w["region"] == w["home"];
-        // Each of three regions has its part: the first to open was home of all for a while.
+        // Wait until each region has its share, because the first region to start is briefly home
+        // to all workloads.
         let part = |r| all.values().filter(|w| w["home"] == r).count() >= 20;
         let shared = all.len() == 64 && ["eu", "us", "ap"].into_iter().all(part);
         (shared && all.values().all(home)).then_some(all)
@@ -44,7 +45,7 @@ fn a_region_that_is_killed_is_taken_over_in_time_and_gets_its_part_back() {
     let before = until_home(at);
     let told = said(at, &["region", "status"]);
     assert!(told.contains("balance 0.99"), "{told}");
-    // The only node of a region, which leads, too.
+    // Kill the leader, which is also the only node of its region.
     let killed = leader(at).unwrap();
     let [process] = processes(at, &killed)[..] else { panic!("which process is it?") };
     let kill = Command::new("kill").args(["-KILL", &process.to_string()]).status().unwrap();
@@ -64,7 +65,7 @@ fn a_region_that_is_killed_is_taken_over_in_time_and_gets_its_part_back() {
     let told = String::from_utf8_lossy(&status.stdout).into_owned();
     assert!(!status.status.success() && told.contains(&format!("{killed} unreachable")), "{told}");
     assert!(told.contains(&format!("node {killed} has failed, as a majority agrees")), "{told}");
-    // It is back, and has what is at home there.
+    // After a restart, the node gets its home workloads back.
     let config = format!("watchfire-cluster/{killed}.toml");
     let mut back = watchfire(at)
         .args(["node", "--while-stdin", "--config", &config])
@@ -109,7 +110,7 @@ fn orders_for_a_region_do_what_their_plan_says() {
         let after = until_home(at);
         assert!(after.iter().all(|(n, w)| w["owner"] == before[n]["owner"]));
     }
-    // One by hand: it stays where it was brought.
+    // A manually moved workload stays on its new node.
     let plan = said(at, &["workload", "move", "1", "--to", "us-1", "--plan"]);
     assert!(plan.contains("workload 1: home"), "{plan}");
     assert!(said(at, &["workload", "move", "1", "--to", "us-1"]).contains("us-1 is active"));

@@ -1,4 +1,4 @@
-//! Responses on a real firewall, in a network namespace of the test's own.
+//! Tests of response actions against a real firewall, in a dedicated network namespace.
 
 use crate::cluster::{text, until};
 use serde_json::Value;
@@ -9,7 +9,7 @@ use std::process::{Child, Command, Output};
 
 const BINARY: &str = env!("CARGO_BIN_EXE_watchfire");
 
-/// A cluster of one node in a namespace, where it may change the firewall.
+/// A single-node cluster in a network namespace, where it may change the firewall.
 struct Site {
     name: String,
     at: PathBuf,
@@ -25,7 +25,7 @@ impl Drop for Site {
 }
 
 impl Site {
-    /// Nothing where namespaces or nftables are not to be had.
+    /// Returns `None` if network namespaces or nftables are unavailable.
     fn new(number: u32) -> Option<Self> {
         let name = format!("watchfire-test-{}-{number}", std::process::id());
         let is_there = |program: &str| Command::new(program).arg("-V").output().is_ok();
@@ -67,7 +67,7 @@ impl Site {
         }
     }
 
-    /// Ends the node at once, as a power cut does.
+    /// Kills the node with SIGKILL.
     fn kill(&mut self) {
         for id in crate::cluster::processes(&self.at, "eu-1") {
             let _gone = Command::new("kill").args(["-9", &id.to_string()]).status();
@@ -93,10 +93,10 @@ impl Site {
         self.run(&["respond", "setup", "response.toml"]);
     }
 
-    /// Has somebody guess passwords just now.
+    /// Sends a password-guessing attack from `attacker`, timestamped in the last minute.
     fn attack(&self, by: &str) {
         let now = jiff::Timestamp::now().as_second();
-        // A minute over the full hour would be two findings.
+        // An attack that spans the top of the hour would produce two findings.
         let now = if now % 3_600 < 60 { now - now % 3_600 } else { now };
         let line = |n: i64| {
             let time = jiff::Timestamp::from_second(now - 60 + n / 5).unwrap();
@@ -114,7 +114,7 @@ impl Site {
         })
     }
 
-    /// How many orders keep an address out.
+    /// Returns the number of actions that currently block `address`.
     fn blocks(&self, address: &str) -> usize {
         let list = ["list", "set", "inet", "watchfire", "owners"];
         let told = self.inside("nft").args(list).output().unwrap();
@@ -134,7 +134,7 @@ const EDGE: &str = "[site.actuators.edge]\ntype = \"nftables\"\n\
 fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
     let Some(mut site) = Site::new(1) else { return };
     let attacker = "198.51.100.7";
-    // A firewall that takes its time, so that the node is lost while it changes.
+    // Use a slow firewall, so that the node is killed in the middle of a change.
     let slow = site.at.join("slow-nft");
     fs::write(
         &slow,
@@ -156,7 +156,7 @@ fn an_attacker_is_blocked_once_whatever_ends_and_let_in_again() {
     site.start();
     until("the run goes on", || (site.latest()["status"] == "succeeded").then_some(()));
     assert_eq!(site.blocks(attacker), 1);
-    // It stays without the node, and is undone by it alone.
+    // The block persists while the node is down, and only the node removes it.
     site.kill();
     assert_eq!(site.blocks(attacker), 1);
     site.start();
@@ -200,7 +200,7 @@ fn people_are_asked_and_what_is_protected_stays_open() {
     site.run(&["respond", "approve", &run]);
     std::thread::sleep(std::time::Duration::from_secs(1));
     assert_eq!(site.blocks("198.51.100.7"), 0, "all responses are stopped");
-    // What was never sent is not waited for.
+    // Undo does not wait for an action that was never dispatched.
     let held = begin("198.51.100.7", &[]);
     site.run(&["respond", "undo", &held]);
     assert_eq!(site.latest()["status"], "stopped");
@@ -217,7 +217,7 @@ fn an_allowed_playbook_begins_by_itself_once() {
     site.configure(&format!("{EDGE}{automatic}"));
     site.attack("198.51.100.7");
     until("it is blocked", || (site.blocks("198.51.100.7") == 1).then_some(()));
-    // What goes on is the same finding.
+    // A continuing attack belongs to the same finding.
     site.attack("198.51.100.7");
     std::thread::sleep(std::time::Duration::from_secs(1));
     let told = site.run(&["respond", "list", "--output", "json"]);

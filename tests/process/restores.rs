@@ -1,5 +1,5 @@
-//! Disks that are lost and folders that are restored from older copies while clients write to the
-//! control log: what was acknowledged is kept.
+//! Tests that acknowledged control log writes survive lost disks and restores from old backups
+//! under write load.
 
 use crate::cluster::{Up, ports, run, text, until};
 use crate::kills::{Load, Nodes};
@@ -10,7 +10,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 use threat::entropy::Rng;
 
-/// Several elections could be held in this time.
+/// Long enough for several elections.
 const A_WHILE: Duration = Duration::from_secs(3);
 
 #[test]
@@ -42,8 +42,9 @@ fn survives(port: u16, cycles: usize) {
     println!("{} commands acknowledged", load.end(&nodes));
 }
 
-/// `one` forgets what it agreed on with `third` while `other` was away. With `other` it is a
-/// majority that knows nothing of it.
+/// Restores `one` from a backup, so that it forgets the entries it committed with `third` while
+/// `other` was down. `one` and `other` then form a majority that lacks those entries, and must not
+/// commit anything.
 fn older_folder(at: &Path, nodes: &mut Nodes, load: &Load, names: &[String]) {
     let [one, other, third] = names else { panic!("three nodes") };
     let config = format!("watchfire-cluster/{one}.toml");
@@ -52,7 +53,7 @@ fn older_folder(at: &Path, nodes: &mut Nodes, load: &Load, names: &[String]) {
     let told = run(at, &["backup", "create", "--config", &config, "--to", "backup"]);
     assert!(told.status.success(), "{}", text(&told.stderr));
     nodes.start(one);
-    // Ended right after a restore, it may have to catch up once more.
+    // If the node was stopped right after a restore, it may need to catch up again.
     votes_again(at, one);
     nodes.kill(other);
     load.advances();
@@ -72,7 +73,8 @@ fn older_folder(at: &Path, nodes: &mut Nodes, load: &Load, names: &[String]) {
     votes_again(at, one);
 }
 
-/// The disk of a node is replaced by an empty one: it is not who it was, and founds nothing.
+/// Replaces a node's disk with an empty one. The node must neither resume its old identity nor
+/// bootstrap a new cluster.
 fn lost_disk(at: &Path, nodes: &mut Nodes, name: &str) {
     nodes.kill(name);
     fs::remove_dir_all(at.join("watchfire-cluster").join(name)).unwrap();
@@ -91,7 +93,7 @@ fn lost_disk(at: &Path, nodes: &mut Nodes, name: &str) {
     votes_again(at, name);
 }
 
-/// Waits until a node does all that a voter does.
+/// Waits until a node is a fully functional voter.
 fn votes_again(at: &Path, name: &str) {
     let since = Instant::now();
     until("it votes again", || {

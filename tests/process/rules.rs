@@ -1,4 +1,4 @@
-//! Rules that are added to a state folder: from folders, archives and addresses.
+//! Tests of adding rules to a state directory from directories, archives and URLs.
 
 use crate::command::watchfire;
 use rustls::pki_types::PrivateKeyDer;
@@ -8,7 +8,7 @@ use std::net::TcpListener;
 use std::path::Path;
 use std::sync::Arc;
 
-/// A rule as those of SigmaHQ are.
+/// Returns a rule in the style of SigmaHQ.
 fn rule(id: u8, program: &str) -> String {
     format!(
         "title: Start of {program}\nid: 6f1d3c52-0f5e-4e9b-8b41-0000000000{id:02}\nstatus: test\n\
@@ -18,7 +18,7 @@ fn rule(id: u8, program: &str) -> String {
     )
 }
 
-/// A zip archive of stored files, as small as one can be.
+/// Builds a minimal zip archive of uncompressed files.
 fn zip(files: &[(&str, &str)]) -> Vec<u8> {
     let crc = |bytes: &[u8]| {
         !bytes.iter().fold(!0_u32, |crc, byte| {
@@ -36,13 +36,14 @@ fn zip(files: &[(&str, &str)]) -> Vec<u8> {
         out.extend(name.as_bytes());
         out.extend(text.as_bytes());
     }
-    // A directory without entries: it is not read.
+    // The central directory is empty, since the reader ignores it.
     out.extend(b"PK\x05\x06");
     out.extend([0; 18]);
     out
 }
 
-/// Runs a command that must end with this code; what it printed, errors last.
+/// Runs a command that must exit with `code`. Returns its standard output followed by its standard
+/// error.
 fn run(folder: &Path, code: i32, arguments: &[&str]) -> String {
     let mut command = watchfire(folder);
     let authority = folder.join("authority.pem");
@@ -53,14 +54,14 @@ fn run(folder: &Path, code: i32, arguments: &[&str]) -> String {
     text
 }
 
-/// What `detect` finds in the start of a program.
+/// Returns the findings that `detect` reports for the start of `program`.
 fn found(folder: &Path, program: &str) -> String {
     let record = format!(
         "{{\"timestamp\":1767225600,\"Channel\":\"Microsoft-Windows-Sysmon/Operational\",\
          \"EventID\":1,\"Computer\":\"a\",\"Image\":\"C:\\\\{program}.exe\"}}\n"
     );
     std::fs::write(folder.join("log.json"), record).unwrap();
-    // Findings are added to what is there.
+    // `--output` appends, so remove the previous file.
     let _ = std::fs::remove_file(folder.join("found.ndjson"));
     run(folder, 0, &["detect", "log.json", "--output", "found.ndjson", "--no-state"]);
     std::fs::read_to_string(folder.join("found.ndjson")).unwrap()
@@ -118,8 +119,8 @@ fn hostile_archives_are_refused() {
     run(at, 1, &["rules", "add", "bad.zip"]);
 }
 
-/// Answers requests over TLS: `/rules.zip` is an archive, `/moved` leads to it, and `/plain` to an
-/// address without TLS. Gives back its port, and writes whom to trust.
+/// Starts an HTTPS server on which `/rules.zip` is an archive, `/moved` redirects to it, and
+/// `/plain` redirects to an HTTP URL. Writes the certificate to trust, and returns the port.
 fn server(folder: &Path) -> u16 {
     let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).unwrap();
     std::fs::write(folder.join("authority.pem"), made.cert.pem()).unwrap();
@@ -142,7 +143,7 @@ fn server(folder: &Path) -> u16 {
             while !request.ends_with(b"\r\n\r\n") {
                 match stream.read(&mut block) {
                     Ok(n @ 1..) => request.extend(&block[..n]),
-                    // A client that does not trust us leaves.
+                    // A client that does not trust the certificate disconnects.
                     _ => break,
                 }
             }
@@ -160,7 +161,7 @@ fn server(folder: &Path) -> u16 {
                     (head.into_bytes(), body)
                 }
             };
-            // Who left needs no answer.
+            // The client may already have disconnected.
             let _ = stream.write_all(&[&head[..], b"connection: close\r\n\r\n", &body].concat());
             tls.send_close_notify();
             let _ = tls.write_tls(&mut tcp);

@@ -1,5 +1,5 @@
-//! Events sent to a cluster of processes, of which some are killed: what was acknowledged is
-//! compared with what has a verdict on the disks of those that are left.
+//! Sends events to a multi-process cluster while nodes are killed, and checks that every
+//! acknowledged event has a verdict on the surviving nodes' disks.
 
 use crate::cluster::{Up, ports, processes, until};
 use crate::command::watchfire;
@@ -14,10 +14,10 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 use store::Store;
 
-/// Events of the log that is sent.
+/// Number of events in the log.
 const EVENTS: u64 = 40_000;
 
-/// Failed logons from many hosts.
+/// Returns a log of failed logons from many hosts.
 fn log(run: u64) -> String {
     let mut text = String::new();
     for n in 0..EVENTS {
@@ -34,7 +34,7 @@ fn log(run: u64) -> String {
     text
 }
 
-/// Events of sources that have a verdict on these nodes' disks, each counted once.
+/// Counts the distinct events of the matching sources that have a verdict on the disks of `nodes`.
 pub fn judged(at: &Path, nodes: &[&str], is_one: impl Fn(&str) -> bool) -> u64 {
     let mut entries: BTreeMap<(String, u64), u64> = BTreeMap::new();
     for node in nodes {
@@ -67,8 +67,8 @@ pub fn kill(at: &Path, node: &str) {
     }
 }
 
-/// Sends to `eu-1` and kills a node and, if `twice`, the sender meanwhile. All nodes but the killed
-/// one have to hold all that was acknowledged.
+/// Sends a log to `eu-1` and kills another node after `after` milliseconds, along with the sender
+/// if `after` is even. The surviving nodes must hold every acknowledged event.
 fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u64) {
     let folder = tempfile::tempdir().unwrap();
     let at = &folder.path().canonicalize().unwrap();
@@ -86,7 +86,7 @@ fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u
     let victim = names[1];
     kill(at, victim);
     if after.is_multiple_of(2) {
-        // The sender, too: it goes on where it was.
+        // Kill the sender too. It resumes from its stored position.
         let _ = first.kill();
         first.wait().unwrap();
         first = send().spawn().unwrap();
@@ -105,13 +105,13 @@ fn survives(port: u16, more: &[&str], names: &[&str], durability: &str, after: u
     assert_eq!(judged(at, &left, |source| source == "gate"), EVENTS, "killed after {after} ms");
 }
 
-/// What `send` says of one log, and whether it ended well.
+/// Runs `send` for one log, and returns its JSON result and whether it succeeded.
 fn sent(at: &Path, arguments: &[&str], input: &str) -> (Value, bool) {
     let mut command = watchfire(at);
     command.args(["send", "--output", "json", "--year", "2026"]).args(arguments);
     command.stdin(Stdio::piped()).stdout(Stdio::piped()).stderr(Stdio::piped());
     let mut child = command.spawn().unwrap();
-    // It may refuse all of it.
+    // The process may reject the input before reading all of it.
     let _ = child.stdin.take().unwrap().write_all(input.as_bytes());
     let output = child.wait_with_output().unwrap();
     let said: Value = serde_json::from_slice(&output.stdout).unwrap_or_default();
@@ -130,7 +130,7 @@ fn logons(first: u32, count: u32) -> String {
     (first..first + count).map(line).collect()
 }
 
-/// Events may be left out only where the bytes before them are the same.
+/// Events may be skipped only if the bytes before them are identical to those already sent.
 #[test]
 fn another_log_under_a_known_name_or_path_is_judged_whole() {
     let folder = tempfile::tempdir().unwrap();
@@ -148,18 +148,18 @@ fn another_log_under_a_known_name_or_path_is_judged_whole() {
     let (one, other) = (logons(0, 900), logons(5_000, 1_000));
     assert_eq!(pipe(&one, &[]), [900, 0, 900, 0]);
     assert_eq!(pipe(&other, &[]), [1_000, 0, 1_000, 0]);
-    // The same ones once more, of which one has grown.
+    // Send the same logs again, one of them with new lines.
     assert_eq!(pipe(&one, &[]), [900, 900, 0, 0]);
     assert_eq!(pipe(&logons(5_000, 1_010), &[]), [1_010, 1_000, 10, 0]);
     assert_eq!(pipe(&one, &["--again"]), [900, 0, 0, 900]);
-    // Without what was noted of it, nobody knows which log it is.
+    // Without the stored position, the sender cannot identify the log.
     let unknown = ["-", "--source", "gate", "--state", "elsewhere"];
     let (said, well) = sent(at, &unknown, &one);
     let told = said["error"].as_str().unwrap_or_default().to_owned();
     assert!(!well && told.contains("--again") && told.contains("another --source"), "{said}");
     let (said, _) = sent(at, &[&unknown[..], &["--again"]].concat(), &one);
     assert_eq!(counts(&said), [900, 0, 0, 900]);
-    // A table with a long header, replaced every day.
+    // A table with a long header that is replaced every day.
     let names: String = (0..200).map(|n| format!(",column_{n}")).collect();
     for day in 1..3 {
         let row = |n: u32| {
@@ -169,13 +169,13 @@ fn another_log_under_a_known_name_or_path_is_judged_whole() {
         let rows: String = (0..500 + day).map(row).collect();
         fs::write(at.join("day.csv"), format!("time,src_ip{names}\n{rows}")).unwrap();
         let (said, well) = sent(at, &["day.csv"], "");
-        // The file is new: its last line is whole.
+        // The file is new, and its last line is complete.
         assert!(well, "{said}");
         assert_eq!(counts(&said), [500 + day, 0, 500 + day, 0].map(u64::from), "day {day}");
     }
 }
 
-/// Whatever the cause is, and once for all logs.
+/// The timeout applies whatever the cause, and once for all logs rather than per log.
 #[test]
 fn who_gets_no_acknowledgement_gives_up_when_it_says() {
     let folder = tempfile::tempdir().unwrap();
@@ -194,13 +194,13 @@ fn who_gets_no_acknowledgement_gives_up_when_it_says() {
         assert!(!well && took < Duration::from_secs(9), "{reason}: {took:?} {said}");
         took
     };
-    // There is no other region.
+    // Global durability is impossible, because there is no other region.
     gives_up("global", "nodes that do not acknowledge");
     drop(up);
     until("it has ended", || processes(at, "eu-1").is_empty().then_some(()));
     gives_up("local", "nobody listens");
     let door = std::net::TcpListener::bind(("127.0.0.1", port)).unwrap();
-    // Ends with the test.
+    // The thread ends with the test process.
     std::thread::spawn(move || door.incoming().for_each(drop));
     gives_up("local", "connections are dropped");
 }

@@ -1,5 +1,5 @@
-//! Logs that grow and are rotated are followed into a cluster, while sender and node are killed:
-//! every line is judged once.
+//! Follows a growing, rotating log into a cluster while the sender and a node are killed. Every
+//! line must be scored exactly once.
 
 use crate::cluster::{Up, ports, processes, run, text, until};
 use crate::command::{signal, watchfire};
@@ -24,7 +24,7 @@ fn start(at: &Path) -> Child {
         .unwrap()
 }
 
-/// Events that are judged when the log is sent once more.
+/// Sends the log again and returns the number of newly scored events.
 fn left(at: &Path) -> u64 {
     let said = run(at, &["send", "conn.log", "--output", "json", "--durability", "region"]);
     assert!(!said.stdout.is_empty(), "{}", text(&said.stderr));
@@ -62,7 +62,7 @@ fn a_log_is_followed_across_rotations_kills_and_the_loss_of_a_node() {
     signal(&child, "TERM");
     let output = wait(child, Duration::from_secs(20));
     assert!(output.status.success(), "{}", said());
-    // A call that does not follow goes on where following stopped.
+    // A run without `--follow` resumes from the follower's position.
     assert_eq!(left(at), 0, "{}", said());
     drop(up);
     until("all nodes have ended", || {

@@ -1,4 +1,4 @@
-//! Logs as shippers send them: what people run already needs nothing else.
+//! Tests that common log shippers work without any additional software.
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
@@ -8,7 +8,7 @@ use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
 use std::process::{Child, Command, Stdio};
 
-/// A process that ends with the test.
+/// A process that is killed on drop.
 pub struct Running(pub Child);
 
 impl Drop for Running {
@@ -63,7 +63,7 @@ action(type="omelasticsearch" server="127.0.0.1" serverport="{port}" bulkmode="o
     });
     assert_eq!(found["class"], "brute_force");
 
-    // What speaks to Splunk shows its key otherwise.
+    // Splunk clients use a different authorization scheme.
     let splunk = format!("Authorization: Splunk {key}");
     let event = json!({ "host": "ws1", "event": {
         "EventTime": "2026-12-22T05:00:00Z", "Hostname": "ws1.corp.example", "EventID": 1102,
@@ -83,7 +83,7 @@ fn devices_send_syslog_by_tcp_and_by_tls() {
     let at = &folder.path().canonicalize().unwrap();
     let (first, own) = (ports(7), ports(9));
     drop(Up::start(at, first, &["--regions", "eu"]));
-    // The cluster's own authority has made certificates for the server and for who sends.
+    // The cluster's own CA issued the certificates of both the server and the client.
     let listeners = format!(
         "[[syslog]]\nlisten = \"127.0.0.1:{own}\"\n[[syslog]]\nlisten = \"127.0.0.1:{}\"\n\
          certificate = \"eu-1.pem\"\nkey = \"eu-1.key\"\nclients = \"ca.pem\"\n",
@@ -124,7 +124,7 @@ fn devices_send_syslog_by_tcp_and_by_tls() {
     }
 }
 
-/// Says something to a server of NATS, and waits until it was taken.
+/// Publishes messages to a NATS server and waits until it has processed them.
 pub fn publish(port: u16, messages: &[(&str, String)]) -> Option<()> {
     let mut server = TcpStream::connect(("127.0.0.1", port)).ok()?;
     let mut said = "CONNECT {\"verbose\":false}\r\n".to_owned();
@@ -168,7 +168,7 @@ fn records_come_from_a_stream_of_nats() {
             told.contains("brute_force").then_some(())
         });
     };
-    // The server comes after the node.
+    // The server starts after the node.
     let server = || {
         let mut server = Command::new("nats-server");
         server.args(["-js", "-a", "127.0.0.1", "-p", &bus.to_string(), "-sd"]).arg(at.join("bus"));
@@ -179,7 +179,7 @@ fn records_come_from_a_stream_of_nats() {
     until("there is a stream", || publish(bus, &[("$JS.API.STREAM.CREATE.logs", made.clone())]));
     publish(bus, &all(7)).unwrap();
     found(7);
-    // Neither a restart of the server nor one of the node loses anything.
+    // Nothing is lost when either the server or the node restarts.
     drop(running);
     let _running = server();
     drop(up);

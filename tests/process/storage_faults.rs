@@ -1,5 +1,5 @@
-//! Disks that fill up, fail, rot and get lost, under nodes of a cluster: the node ends and says
-//! what to do, the others go on, and it comes back by what it said.
+//! Tests of full, failing, corrupt and lost disks. The affected node must exit with recovery
+//! instructions, the others must continue, and following the instructions must bring the node back.
 
 use crate::cluster::{LONG, until};
 use crate::nodes::{NAMES, World, done};
@@ -10,7 +10,8 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 impl World {
-    /// A node ended: the others go on, and it comes back as who it was.
+    /// Checks that the others keep committing while a node is down, and that the node then rejoins
+    /// with its old identity.
     fn comes_back(&mut self, name: &'static str, flag: &str) {
         let (id, incarnation) = self.who(name);
         self.agree(flag);
@@ -20,7 +21,7 @@ impl World {
         assert_eq!(self.who(name), (id, incarnation + 1));
     }
 
-    /// A node's promises are lost: it is removed, and joins as another.
+    /// Removes a node that has lost its Raft state, and checks that it joins under a new identity.
     fn joins_anew(&mut self, name: &'static str, flag: &str) {
         let (id, _) = self.who(name);
         self.agree(flag);
@@ -33,7 +34,7 @@ impl World {
     }
 }
 
-/// Flips a bit of every 64th byte of a file.
+/// Flips one bit in every 64th byte of a file.
 fn spoil(path: &Path) {
     let mut bytes = fs::read(path).unwrap();
     bytes.iter_mut().skip(40).step_by(64).for_each(|b| *b ^= 4);
@@ -50,7 +51,7 @@ fn a_failed_sync_ends_the_node_and_it_comes_back() {
     for (n, name) in (0..).zip(NAMES) {
         let fault = world.at().join(format!("{name}.fault"));
         fs::write(&fault, "").unwrap();
-        // Whoever has something to write finds out; the others agree.
+        // The node hits the fault on its next write, while the others commit.
         world.agree(&format!("while-{n}"));
         let said = world.ends(name);
         assert!(said.contains("the disk failed, this node ends"), "{said}");
@@ -90,7 +91,8 @@ fn a_lost_folder_is_no_way_back_as_who_one_was() {
     let mut world = World::start();
     world.agree("first");
     let name = "ap-1";
-    // Its applied state alone: what the log had before it cannot be made up for.
+    // Remove only the applied state, which cannot be rebuilt because the log no longer has the
+    // early entries.
     world.stop(name);
     let state = world.data(name).join("state.redb");
     fs::rename(&state, state.with_extension("kept")).unwrap();
@@ -98,7 +100,7 @@ fn a_lost_folder_is_no_way_back_as_who_one_was() {
     let said = world.ends(name);
     assert!(said.contains("state.redb is not there"), "{said}");
     fs::rename(state.with_extension("kept"), &state).unwrap();
-    // What was added to the log last.
+    // Remove the journal, which holds the most recent log entries.
     let journal = world.data(name).join("raft.journal");
     fs::rename(&journal, journal.with_extension("kept")).unwrap();
     world.run(name);
@@ -124,10 +126,10 @@ fn a_lost_folder_is_no_way_back_as_who_one_was() {
     assert!(world.who(name).0 > id);
 }
 
-/// A mount namespace that stays while this is there, with a small disk at a folder.
+/// A small tmpfs in a mount namespace that lasts as long as this value.
 struct SmallDisk {
     holder: Child,
-    /// Where commands run: the folder that the disk is in.
+    /// The working directory for commands, which is the parent of the mount point.
     folder: PathBuf,
 }
 
@@ -153,12 +155,12 @@ impl SmallDisk {
         }
     }
 
-    /// A command that sees the disk.
+    /// Returns a command that runs inside the namespace.
     fn inside(&self, program: impl AsRef<std::ffi::OsStr>) -> Command {
         let mut command = Command::new("nsenter");
         let target = self.holder.id().to_string();
         command.args(["-t", &target, "-U", "-m", "--preserve-credentials", "--"]);
-        // Its own folder is that of the namespace.
+        // Change directory only after entering the namespace, so that paths resolve there.
         command.args(["sh", "-c", "cd \"$0\" && exec \"$@\""]).arg(&self.folder).arg(program);
         command.stderr(Stdio::null());
         command
@@ -200,7 +202,7 @@ fn a_full_disk_ends_the_node_and_it_comes_back_when_there_is_room() {
         .args(["if=/dev/zero", "bs=64k"])
         .arg(format!("of={}", fill.display()))
         .status();
-    // What is agreed on needs room in its files sooner or later; the others have it.
+    // Committed entries eventually need space in the node's files. The other nodes have room.
     let since = Instant::now();
     let mut n = 0;
     while world.nodes.get_mut(name).unwrap().try_wait().unwrap().is_none() {

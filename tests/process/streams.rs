@@ -1,5 +1,5 @@
-//! A client follows findings over HTTP while the nodes that tell it are killed: it comes back to
-//! another one each time, and misses none.
+//! Tests that a client of the findings event stream misses nothing when its node is killed and it
+//! reconnects to another.
 
 use crate::api::{API, ask};
 use crate::cluster::{Up, ports, run, text, until};
@@ -24,14 +24,14 @@ fn a_client_misses_nothing_through_fifty_kills() {
     follows(ports(33), 50);
 }
 
-/// What a client heard of.
+/// An event stream client and the findings that it has received.
 #[derive(Default)]
 struct Client {
-    /// The node that it listens to, of all.
+    /// Index of the node that the client is connected to.
     at: AtomicUsize,
-    /// Hosts of which it knows a finding.
+    /// The hosts for which it has received a finding.
     hosts: Mutex<BTreeSet<String>>,
-    /// What it was told, by finding and its verdicts.
+    /// The received findings, by ID and verdict count.
     told: Mutex<BTreeMap<(String, u64), Value>>,
     resyncs: AtomicUsize,
     over: AtomicBool,
@@ -51,7 +51,7 @@ impl Client {
         self.hosts.lock().unwrap().insert(host);
     }
 
-    /// Listens to one node after the other, as long as each is there.
+    /// Follows the stream, moving to the next node whenever the current one fails.
     fn follow(&self, first: u16, key: &str) {
         let mut last = String::new();
         while !self.over.load(Ordering::SeqCst) {
@@ -84,7 +84,8 @@ impl Client {
                         "resync" | "lagged" => self.look(node, key)?,
                         _ => {}
                     }
-                    // Only now: what was not taken in comes again.
+                    // Advance the ID only after processing, so that an unprocessed event is
+                    // redelivered.
                     id.clone_into(last);
                     data.clear();
                 }
@@ -97,7 +98,7 @@ impl Client {
         Err(std::io::ErrorKind::UnexpectedEof.into())
     }
 
-    /// Reads all findings.
+    /// Resynchronizes by reading all findings.
     fn look(&self, node: u16, key: &str) -> std::io::Result<()> {
         self.resyncs.fetch_add(1, Ordering::SeqCst);
         let mut cursor = String::new();
@@ -114,7 +115,7 @@ impl Client {
     }
 }
 
-/// Sends records that each make a finding of their own, until it is enough; how many were
+/// Sends records that each cause a separate finding until `stop` is set. Returns the number
 /// acknowledged.
 fn tell(first: u16, key: &str, enough: &AtomicBool) -> usize {
     let mut sent = 0;

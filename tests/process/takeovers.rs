@@ -1,5 +1,5 @@
-//! How long the cluster is without a leader, or a region without an owner, when they are killed:
-//! the times that operators are promised, each of many kills. Run alone: they measure.
+//! Measures leader election and region failover times over many kills, and checks them against the
+//! documented bounds. Run these tests on an otherwise idle machine.
 
 use crate::cluster::{Up, leader, ports, until};
 use crate::kills::{Load, Nodes};
@@ -7,10 +7,10 @@ use crate::regions::{until_home, workloads};
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-/// Kills of leaders.
+/// Number of leader kills.
 const LEADERS: usize = 30;
 
-/// Kills of regions.
+/// Number of region kills.
 const REGIONS: usize = 12;
 
 #[test]
@@ -37,7 +37,8 @@ fn all_workloads_of_a_region_80_ms_away_have_owners_within_ten_seconds() {
     regions_are_replaced(ports(19), &["--wan", "80ms"], Duration::from_secs(10));
 }
 
-/// Prints times and their p95, and gives it: the second longest of thirty, the longest of twelve.
+/// Prints the distribution of `times` and returns its p95: the second longest of thirty, or the
+/// longest of twelve.
 fn p95(what: &str, mut times: Vec<Duration>) -> Duration {
     times.sort();
     let at = |share: f64| times[(times.len() as f64 * share).ceil() as usize - 1];
@@ -46,8 +47,8 @@ fn p95(what: &str, mut times: Vec<Duration>) -> Duration {
     p95
 }
 
-/// Kills the leader under the load of eight clients again and again, and times until a command that
-/// began after the kill is acknowledged.
+/// Repeatedly kills the leader under load from eight clients, and measures the time until a command
+/// issued after the kill is acknowledged.
 fn leaders_are_replaced(port: u16, more: &[&str], bar: Duration) {
     let folder = tempfile::tempdir().unwrap();
     let at = &folder.path().canonicalize().unwrap();
@@ -59,8 +60,8 @@ fn leaders_are_replaced(port: u16, more: &[&str], bar: Duration) {
         let killed = until("there is a leader", || leader(at));
         nodes.kill(&killed);
         let (since, before) = (Instant::now(), load.acknowledged());
-        // The first that a client hears now may have been answered before the kill; the second was
-        // asked after it.
+        // A client's next acknowledgement may have been sent before the kill, but the one after it
+        // was requested later.
         while !before.iter().zip(load.acknowledged()).any(|(before, now)| now >= before + 2) {
             load.goes_on();
             sleep(Duration::from_millis(1));
@@ -73,8 +74,9 @@ fn leaders_are_replaced(port: u16, more: &[&str], bar: Duration) {
     assert!(p95 <= bar, "{p95:?}");
 }
 
-/// Kills the one node of a region again and again, every second time one that leads, and times
-/// until each of its workloads has an owner with a higher epoch, and until all of these act.
+/// Repeatedly kills a single-node region, which holds the leader in every second round. Measures
+/// the time until each of its workloads has a new owner with a higher epoch, and until all are
+/// served.
 fn regions_are_replaced(port: u16, more: &[&str], bar: Duration) {
     let folder = tempfile::tempdir().unwrap();
     let at = &folder.path().canonicalize().unwrap();

@@ -1,4 +1,4 @@
-//! Traces of events that cross nodes, as a collector gets them.
+//! Tests the cross-node traces that an OTLP collector receives.
 
 use crate::cluster::{Up, ports, run, until};
 use opentelemetry_proto::tonic::collector::trace::v1::ExportTraceServiceRequest;
@@ -18,7 +18,7 @@ struct Span {
     name: String,
 }
 
-/// Reads one request, and what it has.
+/// Reads one export request and returns its spans.
 fn export(stream: TcpStream) -> Option<Vec<Span>> {
     let mut reader = BufReader::new(stream.try_clone().ok()?);
     let mut length = 0;
@@ -74,14 +74,14 @@ fn a_trace_follows_events_from_a_node_to_another_and_to_their_finding() {
     }
     let spans = Arc::<Mutex<Vec<Span>>>::default();
     let told = Arc::clone(&spans);
-    // It ends with the test's process.
+    // The thread ends with the test process.
     std::thread::spawn(move || {
         for stream in collector.incoming().flatten() {
             told.lock().unwrap().extend(export(stream).unwrap_or_default());
         }
     });
 
-    // What was added to the configurations stays when the cluster starts again.
+    // The edits to the configurations survive the restart.
     let _up = Up::start(at, first, &two);
     let line = |n: u32, first: u32| {
         format!(
@@ -92,7 +92,7 @@ fn a_trace_follows_events_from_a_node_to_another_and_to_their_finding() {
             first + n % 9
         )
     };
-    // By both nodes: so soon after a start, one of them may own all entities.
+    // Send through both nodes, because this soon after startup one of them may own all entities.
     for (node, first) in [("eu-1", 7), ("us-1", 107)] {
         let (name, log) = (format!("{node}.log"), (0..1_800).map(|n| line(n, first)));
         std::fs::write(at.join(&name), log.collect::<String>()).unwrap();

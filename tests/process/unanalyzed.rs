@@ -1,4 +1,4 @@
-//! `detect` reports the records that it could not analyze, and counts the others once.
+//! Tests that `detect` reports the records it could not analyze, and counts all others once.
 
 use crate::cluster::{run, text, until};
 use crate::command::{signal, watchfire};
@@ -31,7 +31,7 @@ fn syslog_of_unsupported_programs_is_not_reported_as_clean() {
     assert_eq!(output.status.code(), Some(1));
     assert!(text(&output.stdout).contains("3 of 3 events could not be analyzed"), "{output:?}");
 
-    // A minority among supported records is reported as well.
+    // Unsupported records are also reported when they are a minority.
     std::fs::write(at.join("mixed.log"), logons("192.0.2.1", 9) + UNSUPPORTED).unwrap();
     let summary = text(&run(at, &["detect", "--no-state", "mixed.log"]).stdout);
     for program in ["filterlog", "qmgr", "dovecot"] {
@@ -56,7 +56,7 @@ fn unknown_json_is_reported_after_the_models_have_learned_from_it() {
     );
 }
 
-/// Returns the verdicts of the stored brute force finding about an address.
+/// Returns the verdict count of the stored findings about an address.
 fn stored_verdicts(at: &Path, address: &str) -> u64 {
     let store = store::Store::open(&at.join("state/state.redb")).unwrap();
     let query = store::Query { limit: 100, ..store::Query::default() };

@@ -1,4 +1,4 @@
-//! `up` resumes a cluster with the user's edits and without removed nodes.
+//! Tests that `up` resumes a cluster with the user's edits and without removed nodes.
 
 use crate::cluster::{Up, leader, ports, run, text, until};
 use crate::command::signal;
@@ -21,7 +21,7 @@ fn edits_survive_a_restart() {
     stop(Up::start(at, port, &["--regions", "eu"]));
     assert_eq!(read(), edited);
 
-    // An option that changes wins over an edit, and says so.
+    // A changed option overrides an edit, and the override is reported.
     let _up = Up::start(at, port, &["--regions", "eu", "--wan", "100ms"]);
     let [node, _] = read();
     assert!(node.contains("# mine\n") && node.contains("profile = \"wan150\""), "{node}");

@@ -1,12 +1,13 @@
-//! Clusters whose members support different feature levels. `feature_level` in a configuration
-//! makes a node advertise a lower level and reject newer log entries, as an older release does.
+//! Tests of clusters whose members support different feature levels. Setting `feature_level` in a
+//! configuration makes a node advertise a lower level and reject newer log entries, as an older
+//! release does.
 
 use crate::cluster::{text, until};
 use crate::command::watchfire;
 use crate::nodes::{NAMES, World};
 use serde_json::Value;
 
-/// Runs an operator's command. Returns its output, or all that it printed if it fails.
+/// Runs an operator command. Returns its standard output on success, or all output on failure.
 fn operator(world: &World, arguments: &[&str]) -> Result<String, String> {
     let mut command = watchfire(world.at());
     let output = command.args(arguments).args(["--cluster", "operator.toml"]).output().unwrap();
@@ -18,7 +19,7 @@ fn create_key(world: &World, role: &str) -> Result<String, String> {
     operator(world, &["access", "key", role, "--role", role])
 }
 
-/// Waits until creating a key is refused with `reason`. It must not succeed meanwhile.
+/// Waits until creating a key is rejected with `reason`. Creation must not succeed in the meantime.
 fn expect_refusal(world: &World, role: &str, reason: &str) {
     until(reason, || create_key(world, role).unwrap_err().contains(reason).then_some(()));
 }
@@ -68,7 +69,7 @@ fn rolling_upgrade_enables_features_only_when_all_members_support_them() {
         let has_logged = |name: &&str| world.said(name).contains("a higher feature level");
         NAMES.iter().any(has_logged).then_some(())
     });
-    // The level outlives every process, and needs no answer from a member that stays down.
+    // The level survives a restart of all nodes, and does not depend on a member that stays down.
     for name in NAMES {
         world.stop(name);
     }
@@ -88,7 +89,7 @@ fn member_that_cannot_apply_the_log_loses_its_workloads() {
     };
     until("ap-1 owns workloads", || owned(&world).filter(|count| *count > 0));
     world.stop("ap-1");
-    // The first entry that it cannot read is waiting when it returns.
+    // The first entry that it cannot read is already in the log when it returns.
     until("the key is created", || create_key(&world, "shipper").ok());
     world.set_level("ap-1", Some(2));
     world.run("ap-1");

@@ -1,1 +1,1 @@
-//! Nothing: the rules of the house are tests, in `it/`.
+//! An intentionally empty library. This crate exists for the workspace policy tests in `it/`.

@@ -1,5 +1,6 @@
-//! `watchfire bench --jobs`: what users do, as whole processes, and in turns with another program.
-//! A machine's speed changes from minute to minute, so only figures of the same turns compare.
+//! `watchfire bench --jobs`: times typical user jobs as whole processes, optionally alternating
+//! with another binary. Machine speed varies from minute to minute, so only figures from the same
+//! rounds are comparable.
 
 use anyhow::{Context, Result, bail, ensure};
 use host::usage;
@@ -10,10 +11,10 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 use text::number;
 
-/// How long nodes may take to end after `up`.
+/// Time that the nodes may take to exit after `up` is killed.
 const END_TIME: Duration = Duration::from_secs(20);
 
-/// What is measured, and its command. `MODEL` is a bundle that the same program has trained.
+/// The title and command line of each job. `MODEL` stands for a bundle trained by the same binary.
 const JOBS: [(&str, &str); 4] = [
     ("first file: mixed logs, learnt while read", "detect mixed --no-state --quiet"),
     ("the same logs with a trained bundle", "detect mixed --no-state --quiet --model MODEL"),
@@ -24,31 +25,31 @@ const JOBS: [(&str, &str); 4] = [
     ),
 ];
 
-/// What is to be measured.
+/// Settings for the job benchmark.
 pub struct Jobs<'a> {
-    /// Another program, such as the last release.
+    /// A binary to compare with, such as the last release.
     pub beside: Option<&'a Path>,
-    /// Turns of each program.
+    /// Runs per binary and job.
     pub rounds: u16,
-    /// Ten hours give the README's sample.
+    /// Hours of logs to generate. Ten hours match the README's sample.
     pub hours: f64,
-    /// Whether the instructions of `detect` are counted.
+    /// Whether to count the instructions of `detect`.
     pub instructions: bool,
     pub seed: u64,
 }
 
-/// A `watchfire` with the folder in which it works.
+/// A `watchfire` binary and its working directory.
 struct Program<'a> {
     path: PathBuf,
     name: &'static str,
     folder: &'a Path,
 }
 
-/// Seconds on the wall, and of all processors.
+/// Wall-clock seconds and CPU seconds.
 type Took = [f64; 2];
 
 impl Jobs<'_> {
-    /// Prints the figures of each job as soon as they are there.
+    /// Runs all jobs, printing each result as soon as it is available.
     pub fn run(&self) -> Result<()> {
         let folder = tempfile::tempdir()?;
         let folder = folder.path();
@@ -92,7 +93,8 @@ impl Jobs<'_> {
         Ok(())
     }
 
-    /// Makes the logs; gives the events of the mixed ones, and of the busy one.
+    /// Generates the logs. Returns the event counts of the mixed logs and of the busy connection
+    /// log.
     fn generate(&self, by: &Program<'_>) -> Result<[u64; 2]> {
         let (hours, seed) = (self.hours, self.seed);
         for logs in [
@@ -125,7 +127,7 @@ fn medians(all: &[Took]) -> Took {
 }
 
 impl Program<'_> {
-    /// Nothing of the user's own state is read or written.
+    /// Adds the arguments in `line` to `command`, and isolates it from the user's own state.
     fn prepared(&self, mut command: Command, at: &Path, line: &str) -> Command {
         let line = line.replace("MODEL", &format!("{}.model", self.name));
         command.args(line.split(' ')).current_dir(at).env("XDG_STATE_HOME", at);
@@ -166,10 +168,10 @@ impl Program<'_> {
     }
 }
 
-/// A cluster on this machine, until it is dropped.
+/// A local cluster that runs until it is dropped.
 struct Up {
     child: Child,
-    /// The ids of the nodes' processes.
+    /// Process IDs of the nodes.
     nodes: Vec<u32>,
 }
 
@@ -191,7 +193,7 @@ impl Up {
             }
             if said.contains("\nready.") {
                 up.nodes = usage::children(up.child.id());
-                // It waits until entities have owners.
+                // This first send blocks until the entities have owners.
                 program.run(at, "send ../first/conn.log --quiet")?;
                 return Ok(up);
             }
@@ -201,7 +203,7 @@ impl Up {
 }
 
 impl Drop for Up {
-    /// Nodes end with `up`, and must not take processors from the next turn.
+    /// Kills `up` and waits for its nodes to exit, so that they do not use CPU during the next run.
     fn drop(&mut self) {
         let _ended = self.child.kill().and_then(|()| self.child.wait());
         let began = Instant::now();

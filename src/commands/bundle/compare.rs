@@ -1,4 +1,4 @@
-//! `watchfire bundle compare`: the incidents that two bundles find in the same logs.
+//! `watchfire bundle compare`: compares the incidents that two bundles find in the same logs.
 
 use crate::dates::Dates;
 use crate::paths;
@@ -21,17 +21,17 @@ use threat::{Incident, Threat, ThreatId};
 
 #[derive(Args)]
 pub struct Compare {
-    /// A bundle: its file, or its version in the cluster
+    /// First bundle: a file, or a version in the cluster
     a: String,
-    /// Another, or the same with another budget
+    /// Second bundle, or the same one to compare budgets
     b: String,
-    /// Logs: files or folders. They are judged with the shipped rules, and nothing is kept
+    /// Log files or directories. They are analyzed with the built-in rules, and no state is saved
     #[arg(long, required = true, num_args = 1.., value_name = "PATH")]
     on: Vec<PathBuf>,
-    /// Budget of false verdicts
+    /// False positive budget
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
-    /// Another budget for B, to compare thresholds
+    /// A different budget for B, to compare thresholds
     #[arg(long, value_name = "RATE")]
     budget_b: Option<Budget>,
     #[command(flatten)]
@@ -47,7 +47,7 @@ pub async fn run(it: &Compare) -> Result<ExitCode> {
     if events != again {
         bail!("the logs had {events} events and then {again}: compare on files that do not change");
     }
-    // Incidents are made of the findings of both, so that each is the same story on both sides.
+    // Group the findings of both runs together, so that both sides refer to the same incidents.
     let all: Vec<Threat> =
         a.values().filter(|it| !b.contains_key(&it.id)).chain(b.values()).cloned().collect();
     let sides = |incident: Incident| {

@@ -1,4 +1,5 @@
-//! `watchfire ca invite`: invites one node with a token, from the machine with the authority.
+//! `watchfire ca invite`: invites one node with a single-use token. Runs on the machine that holds
+//! the CA.
 
 use super::{Folder, NO_AUTHORITY};
 use crate::prompt::{Printed, say};
@@ -13,7 +14,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 use tokio::time::timeout;
 
-/// The longest that a token may be valid.
+/// Maximum validity of a token.
 const LONGEST: Duration = Duration::from_secs(24 * 3600);
 
 pub const AFTER: &str = "\
@@ -31,29 +32,29 @@ Exit codes: 0 the node has its certificate, 1 the token expired or somebody trie
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Name of the new node: lower-case letters, digits and hyphens
+    /// Name of the new node: lowercase letters, digits and hyphens
     name: String,
     /// Region of the new node
     #[arg(long)]
     region: String,
-    /// Addresses of some nodes of the cluster, separated by commas [default: those of operator.toml
-    /// in the authority's folder]
+    /// Comma-separated addresses of existing nodes [default: those in operator.toml in the CA
+    /// directory]
     #[arg(long, value_delimiter = ',', value_name = "ADDRESS")]
     seeds: Vec<String>,
-    /// Make the new node a voter; a cluster has three or five, in different regions
+    /// Make the new node a voter; a cluster has three or five voters, in different regions
     #[arg(long)]
     votes: bool,
-    /// Timeouts of consensus, the same on all nodes of the cluster: lan, wan80 or wan150
+    /// Consensus timing profile, which must match on all nodes: lan, wan80 or wan150
     #[arg(long, default_value = "lan")]
     profile: String,
-    /// Address on which this machine listens for the new node
+    /// Address to listen on for the new node
     #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7799")]
     listen: String,
-    /// Address at which the new node reaches this machine [default: the one used towards the first
-    /// seed]
+    /// Address at which the new node can reach this machine [default: the local address used to
+    /// reach the first seed]
     #[arg(long, value_name = "ADDRESS")]
     advertise: Option<String>,
-    /// How long the token is valid, such as 90s, 15m or 2h; a day at most
+    /// Validity of the token, such as 90s, 15m or 2h; at most one day
     #[arg(long = "for", value_name = "TIME", default_value = "15m", value_parser = time)]
     within: Duration,
     /// Days until the certificate expires

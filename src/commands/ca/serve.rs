@@ -1,4 +1,4 @@
-//! `watchfire ca serve`: renews the certificates of nodes, on the machine with the authority.
+//! `watchfire ca serve`: renews node certificates. Runs on the machine that holds the CA.
 
 use super::{Folder, NO_AUTHORITY};
 use crate::prompt::{Printed, say};
@@ -25,11 +25,10 @@ Example:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Address on which this machine listens for nodes
+    /// Address to listen on for renewal requests
     #[arg(long, value_name = "ADDRESS", default_value = "0.0.0.0:7790")]
     listen: String,
-    /// Operator's configuration with the addresses of some nodes [default: operator.toml in the
-    /// authority's folder]
+    /// Operator configuration with node addresses [default: operator.toml in the CA directory]
     #[arg(long, value_name = "FILE")]
     cluster: Option<PathBuf>,
     /// Days until new certificates expire

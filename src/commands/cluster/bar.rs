@@ -1,4 +1,5 @@
-//! Barred names: no node accepts their certificates, although they are still valid.
+//! The certificate deny list. Nodes reject the certificates of barred names even before they
+//! expire.
 
 use super::show_outcome;
 use crate::prompt::{Common, Output, print_json};
@@ -22,9 +23,9 @@ Examples:
 
 #[derive(Args)]
 pub struct Bar {
-    /// Name to bar, of a member or not [default: list the barred names]
+    /// Name to deny, which need not be a member [default: show the deny list]
     name: Option<String>,
-    /// The name is an operator's, not a node's
+    /// The name belongs to an operator, not a node
     #[arg(long, requires = "name")]
     operator: bool,
     #[command(flatten)]
@@ -33,9 +34,9 @@ pub struct Bar {
 
 #[derive(Args)]
 pub struct Unbar {
-    /// The barred name
+    /// Name to remove from the deny list
     name: String,
-    /// The name is an operator's, not a node's
+    /// The name belongs to an operator, not a node
     #[arg(long)]
     operator: bool,
     #[command(flatten)]

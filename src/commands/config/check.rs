@@ -1,4 +1,5 @@
-//! `watchfire config check`: what keeps a node from starting, and what to do about it.
+//! `watchfire config check`: finds problems that would prevent a node from starting, and suggests
+//! fixes.
 
 use super::File;
 use crate::prompt::say;
@@ -33,7 +34,7 @@ pub fn run(File { file, printed }: &File) -> Result<ExitCode> {
     Ok(if wrong.is_empty() { ExitCode::SUCCESS } else { ExitCode::from(crate::exit::FAILED) })
 }
 
-/// Whether the node has a certificate of its own that the others accept.
+/// Checks that the node has its own certificate and that its peers will accept it.
 fn certificate(config: &NodeConfig) -> Result<()> {
     let (tls, name, region) = (&config.tls, &config.name, &config.region);
     if !tls.authorities.exists() {
@@ -53,7 +54,7 @@ fn certificate(config: &NodeConfig) -> Result<()> {
             bail!("{} is not there: {issue}", path.display());
         }
     }
-    // It got one by itself, which will do.
+    // A certificate that the node has renewed itself is sufficient.
     if renewed_credentials(config).is_some() {
         return Ok(());
     }
@@ -61,7 +62,7 @@ fn certificate(config: &NodeConfig) -> Result<()> {
         Error::File(files::Error::Io { .. }) => {
             anyhow!("{error}: this user has to be able to read it")
         }
-        // It says itself what to do.
+        // This error already suggests a fix.
         Error::Ended { .. } => error.into(),
         _ => anyhow!("{error}: {issue}"),
     })?;
@@ -77,9 +78,9 @@ fn certificate(config: &NodeConfig) -> Result<()> {
     Ok(())
 }
 
-/// Whether this user can write the node's state. Nothing is left behind.
+/// Checks that the current user can write to the data directory, without leaving any files behind.
 fn data(folder: &Path) -> Result<()> {
-    // A new node makes its folder.
+    // A new node creates its directory, so test the nearest existing ancestor.
     let there = folder.ancestors().find(|f| f.exists()).unwrap_or(Path::new("."));
     tempfile::tempfile_in(there).map_err(|error| {
         let (folder, reason) = (folder.display(), error.kind());
@@ -88,7 +89,7 @@ fn data(folder: &Path) -> Result<()> {
     if there != folder {
         return Ok(());
     }
-    // Somebody else may have run the node before.
+    // Another user may have run the node before and own its files.
     for entry in folder.read_dir()? {
         let path = entry?.path();
         if path.is_file() {

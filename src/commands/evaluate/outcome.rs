@@ -1,4 +1,4 @@
-//! What an evaluation writes and prints: one line a row for other tools, and a summary for people.
+//! Evaluation output: a CSV file with one line per row, and a human-readable summary.
 
 use anyhow::{Context, Result};
 use learning::evaluation::metrics::{Confusion, Summary, interval};
@@ -6,17 +6,17 @@ use learning::evaluation::units::Judged;
 use std::fmt::Write as _;
 use std::path::Path;
 
-/// Judged rows with their names and labels.
+/// Scored rows with their names and labels.
 pub struct Outcome<'a> {
-    /// Name of each row.
+    /// The name of each row.
     pub rows: Vec<String>,
-    /// Whether each row is labelled bad.
+    /// Whether each row belongs to the positive (attack) class.
     pub positive: Vec<bool>,
-    /// The label of bad rows.
+    /// The label of the positive class.
     pub label: &'a str,
-    /// The detector that judged.
+    /// The name of the detector.
     pub detector: &'a str,
-    /// Its verdicts.
+    /// The detector's scores and verdicts.
     pub judged: Judged,
 }
 
@@ -28,7 +28,7 @@ impl Outcome<'_> {
             let label = if self.positive[i] { self.label } else { "benign" };
             let verdict = u8::from(self.judged.verdicts[i]);
             let (score, tail) = (self.judged.scores[i], self.judged.tails[i]);
-            // Writing to a string cannot fail.
+            // Writing to a `String` cannot fail.
             let _ = writeln!(text, "{row},{label},{score},{verdict},{tail}");
         }
         if let Some(folder) = path.parent() {
@@ -37,10 +37,11 @@ impl Outcome<'_> {
         std::fs::write(path, text).with_context(|| path.display().to_string())
     }
 
-    /// Prints ranking metrics and the rates at the system's own threshold, with 95% intervals.
+    /// Prints ranking metrics and the rates at the detector's own threshold, with 95% confidence
+    /// intervals.
     ///
     /// # Errors
-    /// When all rows are of one kind.
+    /// Fails if all rows belong to one class.
     pub fn print(&self, seed: u64) -> Result<()> {
         let (scores, positive) = (self.judged.scores.as_slice(), self.positive.as_slice());
         let bad = positive.iter().filter(|p| **p).count();

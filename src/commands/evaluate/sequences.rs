@@ -1,4 +1,5 @@
-//! `watchfire evaluate sequences`: sessions of event numbers, as log parsers write them.
+//! `watchfire evaluate sequences`: evaluates the sequence detector on sessions of event IDs, as
+//! produced by log parsers.
 
 use super::outcome::Outcome;
 use anyhow::{Context, Result, bail};
@@ -9,7 +10,6 @@ use std::process::ExitCode;
 use std::time::Instant;
 use threat::DetectorKind;
 
-/// What the help ends with.
 const AFTER: &str = "\
 A session is a line of event numbers or names, separated by blanks. Rows are numbered from 0
 through the normal file and on through the abnormal one. `score` is the surprise of the session's
@@ -18,22 +18,22 @@ most surprising event; `sequence` its calibrated tail.";
 #[derive(clap::Args)]
 #[command(after_help = AFTER)]
 pub struct Args {
-    /// Normal sessions to learn from
+    /// Normal sessions to train on
     #[arg(long, value_name = "TXT")]
     train: PathBuf,
-    /// Normal sessions to judge
+    /// Normal sessions to score
     #[arg(long, value_name = "TXT")]
     normal: PathBuf,
-    /// Abnormal sessions to judge
+    /// Abnormal sessions to score
     #[arg(long, value_name = "TXT")]
     abnormal: PathBuf,
     /// Output file for row, label, score and verdict
     #[arg(long, value_name = "CSV")]
     scores: PathBuf,
-    /// Accepted rate of false positives: N% or N/million (sessions)
+    /// False positive budget: N% or N/million (sessions)
     #[arg(long, default_value = "1%", value_name = "RATE")]
     budget: Budget,
-    /// Seed of training
+    /// Training seed
     #[arg(long, default_value_t = 42)]
     seed: u64,
 }

@@ -1,4 +1,5 @@
-//! `watchfire evaluate tabular`: trains on one table, judges another, compares with its labels.
+//! `watchfire evaluate tabular`: trains on one table, scores another, and compares the verdicts
+//! with its labels.
 
 mod files;
 mod output;
@@ -22,7 +23,6 @@ use std::process::ExitCode;
 use std::sync::Arc;
 use threat::{DetectorKind, EventClass};
 
-/// What the help ends with.
 const AFTER: &str = "\
 Both files are tables with a header (comma, semicolon, tab or |). The training file decides which
 columns are numeric and which are text. Hosts, accounts, client ports, times, row numbers and ids
@@ -52,7 +52,7 @@ pub struct Args {
     /// Test table
     #[arg(long, value_name = "CSV")]
     test: PathBuf,
-    /// Column of the labels, in both tables
+    /// Name of the label column in both tables
     #[arg(long, value_name = "COLUMN")]
     label: String,
     /// Label of benign rows; every other label is an attack
@@ -61,24 +61,24 @@ pub struct Args {
     /// Output file for scores and verdicts; `-` is standard output
     #[arg(long, value_name = "CSV")]
     scores: PathBuf,
-    /// Accepted rate of false positives
+    /// False positive budget
     #[arg(long, default_value = "1%", value_name = "RATE")]
     budget: Budget,
-    /// Seed of training: the same tables and seed give the same scores
+    /// Training seed: the same tables and seed give the same scores
     #[arg(long, default_value_t = 0)]
     seed: u64,
     /// Write an HTML report with metrics, curves and calibration
     #[arg(long, value_name = "HTML")]
     report: Option<PathBuf>,
-    /// Also check the explanations of threat verdicts: that contributions add up, that the score
-    /// falls when the named features are made ordinary, and that counterfactuals flip the verdict
+    /// Also check the explanations of flagged rows: contributions must add up, the score must fall
+    /// when the top features are set to typical values, and counterfactuals must flip the verdict
     #[arg(long)]
     reasons: bool,
-    /// Use a column as a feature that would be left out by its name, such as a host, port or time
+    /// Use a column as a feature even if its name would exclude it, such as a host, port or time
     /// (repeatable)
     #[arg(long, value_name = "COLUMN")]
     feature: Vec<String>,
-    /// Leave a column out, such as another form of the label (repeatable)
+    /// Exclude a column, such as another form of the label (repeatable)
     #[arg(long, value_name = "COLUMN")]
     ignore: Vec<String>,
 }
@@ -130,13 +130,13 @@ pub fn run(arguments: &Args) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// What was learnt, and how a table becomes rows.
+/// The trained models and the mapping from table columns to features.
 struct Learnt {
     bundle: Arc<Bundle>,
-    /// `None` for flows.
+    /// `None` for a flow log.
     layout: Option<Layout>,
     class: EventClass,
-    /// Where attacks were labelled.
+    /// The attack classifier, if the training table has labelled attacks.
     namer: Option<Namer>,
 }
 
@@ -187,7 +187,8 @@ fn learn(arguments: &Args, train: &Table, bar: &ProgressBar) -> Result<Learnt> {
     Ok(Learnt { bundle, layout, class, namer })
 }
 
-/// Learns the names of the labelled attacks; `None` without any, or when they are too many.
+/// Trains a classifier on the labelled attacks. Returns `None` if there are none, or if there are
+/// too many labels.
 fn namer(
     arguments: &Args,
     bundle: &Arc<Bundle>,
@@ -209,7 +210,7 @@ fn namer(
     Ok(learnt.ok())
 }
 
-/// The names of the rows that are threats, where attacks were labelled.
+/// Predicts the attack label of each flagged row, if a classifier was trained.
 fn names(
     arguments: &Args,
     learnt: &Learnt,
@@ -223,10 +224,11 @@ fn names(
     Ok(Some((0..judged.len()).map(name).collect::<Result<_, _>>()?))
 }
 
-/// Which labels of a table are the benign one.
+/// Recognizes the benign label in a table's cells.
 struct Benign<'a> {
     wanted: &'a str,
-    /// Written in this very way, so that another way is another label.
+    /// Whether the table contains the exact spelling, in which case other spellings are different
+    /// labels.
     exact: bool,
 }
 
@@ -237,7 +239,8 @@ impl<'a> Benign<'a> {
         Self { wanted, exact }
     }
 
-    /// The label of a cell: people write one in several ways.
+    /// Returns the label of a cell. Without an exact match in the table, case and whitespace are
+    /// ignored when matching the benign label.
     fn label<'b>(&self, cell: &'b str) -> &'b str
     where
         'a: 'b,
@@ -250,7 +253,7 @@ impl<'a> Benign<'a> {
     }
 }
 
-/// The number of each row's label, 0 for benign rows.
+/// Returns a numeric ID for each row's label, with 0 for benign rows.
 fn labels(sheet: &Sheet, arguments: &Args) -> Result<Vec<u16>> {
     let column = sheet.column(&arguments.label)?;
     let benign = Benign::of(sheet, column, arguments);
@@ -273,14 +276,14 @@ fn warn_of_text(path: &Path, lines: &[u64]) {
     }
 }
 
-/// The rows to judge, as a block or as events.
+/// The rows to score, as a feature block or as flow events.
 enum Rows {
     Table(Box<Block>),
     Flows(Events),
 }
 
 impl Rows {
-    /// As one block without encoding; `None` without a row.
+    /// Returns the rows as one unencoded block, or `None` if there are no rows.
     fn block(&self) -> Option<Block> {
         match self {
             Self::Table(block) => Some(block.as_ref().clone()),

@@ -1,4 +1,5 @@
-//! `watchfire evaluate users`: commands of accounts, some of which somebody else typed.
+//! `watchfire evaluate users`: evaluates masquerader detection on the command histories of
+//! accounts.
 
 use super::outcome::Outcome;
 use anyhow::{Context, Result, bail};
@@ -10,10 +11,9 @@ use std::process::ExitCode;
 use std::time::Instant;
 use threat::DetectorKind;
 
-/// Commands in a block.
+/// Number of commands per block.
 const BLOCK: usize = 100;
 
-/// What the help ends with.
 const AFTER: &str = "\
 The folder holds a NAME.txt for each account, one command a line, in blocks of 100. The labels are
 CSV: `user,block,masquerader`. The first 50 blocks of each account are clean and used for training;
@@ -25,27 +25,27 @@ tail.";
 #[derive(clap::Args)]
 #[command(after_help = AFTER)]
 pub struct Args {
-    /// Folder of commands
+    /// Directory of command histories
     #[arg(long, value_name = "DIR")]
     commands: PathBuf,
-    /// The blocks to judge, and which of them are masqueraders' (1)
+    /// Blocks to score, with 1 marking a masquerader
     #[arg(long, value_name = "CSV")]
     labels: PathBuf,
     /// Output file for row, label, score and verdict
     #[arg(long, value_name = "CSV")]
     scores: PathBuf,
-    /// Accepted rate of false positives: N% or N/million (blocks)
+    /// False positive budget: N% or N/million (blocks)
     #[arg(long, default_value = "1%", value_name = "RATE")]
     budget: Budget,
-    /// Blocks of each account, from its first, that are known to be its owner's
+    /// Number of initial blocks per account that are known to be the owner's
     #[arg(long, default_value_t = 50, value_name = "N")]
     clean: usize,
-    /// Seed of training
+    /// Training seed
     #[arg(long, default_value_t = 42)]
     seed: u64,
 }
 
-/// Label of each block to judge, by the account's name and the block's place.
+/// Whether each block to score is a masquerader's, by account name and block index.
 type Labels = BTreeMap<(String, usize), bool>;
 
 fn labels(path: &Path, clean: usize) -> Result<Labels> {

@@ -1,4 +1,4 @@
-//! Forecasts in the terminal.
+//! Prints forecasts to the terminal.
 
 use anyhow::Result;
 use report::forecasting::needs::{Day, Upto};
@@ -7,16 +7,16 @@ use report::forecasts::short;
 use std::io::Write;
 use text::{time, visible};
 
-/// Lines of critical windows in the terminal; the page has all.
+/// Maximum critical windows printed. The HTML report has all of them.
 const WINDOWS: usize = 20;
 
-/// Characters of a name in the terminal's tables, at most as many are reckoned with.
+/// Maximum width of the name column. Longer names overflow it.
 const WIDE: usize = 48;
 
-/// Series in the terminal's table.
+/// Maximum series printed.
 const SERIES: usize = 40;
 
-/// A table for people.
+/// Prints a table of the forecasts and their critical windows.
 pub fn show(made: &[Made], all: usize) -> Result<()> {
     let mut out = std::io::stdout().lock();
     let names = made.iter().take(SERIES).map(|one| visible(&one.window.name()).chars().count());
@@ -82,7 +82,7 @@ pub fn show(made: &[Made], all: usize) -> Result<()> {
     Ok(())
 }
 
-/// Capacity needs of each day: analysts and machines.
+/// Prints the analyst time and compute needed on each day.
 pub fn needs(days: &[Day]) -> Result<()> {
     let mut out = std::io::stdout().lock();
     writeln!(out, "\n{:<8} {:>20} {:>20} {:>20}", "needs", "analyst minutes", "cores", "events/s")?;

@@ -1,4 +1,4 @@
-//! `watchfire forecast --threats`: forecasts from the counts of a cluster or of `detect`.
+//! `watchfire forecast --threats`: forecasts from the hourly counts of a cluster or of `detect`.
 
 use super::Arguments;
 use super::shown::{needs, show};
@@ -14,23 +14,23 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use text::{number, time, visible};
 
-/// What an event costs where nobody has measured it, in microseconds of one core: some times the 6
-/// to 12 that the scoreboard has for flows judged from files, as nodes also carry and copy them.
+/// Assumed CPU time per event in microseconds, if none was measured. It is several times the 6 to
+/// 12 µs benchmarked for flows read from files, because nodes also forward and replicate events.
 const CORE_MICROS: f64 = 50.0;
 
-/// Minutes of an analyst for a new threat where too few were handled to measure it: time to look at
-/// its evidence and classify it.
+/// Assumed analyst minutes to review and classify a new finding, if too few findings were triaged
+/// to measure it.
 const MINUTES: f64 = 15.0;
 
 #[derive(clap::Args)]
 pub struct Seen {
-    /// Forecast the threats and events of a cluster, instead of a table
+    /// Forecast a cluster's findings and events instead of a table
     #[arg(long, conflicts_with_all = ["input", "backtest"])]
     pub threats: bool,
     /// Only this region [default: all regions together]
     #[arg(long, value_name = "NAME", requires = "threats")]
     region: Option<String>,
-    /// Only this class of threats (scan, brute_force, ...) or events (flow, dns, ...)
+    /// Only this class of findings (scan, brute_force, ...) or events (flow, dns, ...)
     #[arg(long, value_name = "NAME", requires = "threats")]
     class: Option<String>,
     /// Only events from this source
@@ -40,7 +40,7 @@ pub struct Seen {
     #[arg(long, value_name = "N", requires = "threats", default_value_t = 72,
         value_parser = clap::value_parser!(u8).range(1..=72))]
     hours: u8,
-    /// Operator's configuration: addresses of some nodes, and a certificate
+    /// Operator configuration with node addresses and a certificate
     #[arg(
         long,
         value_name = "FILE",
@@ -48,26 +48,26 @@ pub struct Seen {
         default_value = "watchfire-cluster/operator.toml"
     )]
     cluster: PathBuf,
-    /// Query this node [default: the first that answers]
+    /// Query this node [default: the first that responds]
     #[arg(long, value_name = "NAME", requires = "threats", conflicts_with = "state")]
     node: Option<String>,
-    /// Use the counts of `watchfire detect` instead of a cluster's: from this state folder, or the
-    /// default one
+    /// Use the counts of `watchfire detect` instead of a cluster's, from this state directory or
+    /// the default one
     #[arg(long, value_name = "FOLDER", requires = "threats", conflicts_with = "cluster")]
     state: Option<Option<PathBuf>>,
     /// Forecast as of this time, such as 2026-03-01T14:00:00Z
     #[arg(long, value_name = "TIME", requires = "threats")]
     until: Option<String>,
-    /// Minutes that an analyst needs for a new threat [default: measured from handled threats]
+    /// Analyst minutes per new finding [default: measured from triaged findings]
     #[arg(long, value_name = "N", requires = "threats")]
     minutes_per_threat: Option<f64>,
-    /// Processor time for an event, in microseconds of one core [default: measured by the node]
+    /// CPU time per event, in microseconds [default: measured by the node]
     #[arg(long, value_name = "N", requires = "threats")]
     core_micros: Option<f64>,
-    /// Target utilisation of a core, in percent
+    /// Target CPU utilization, in percent
     #[arg(long, value_name = "PERCENT", requires = "threats", default_value_t = 70.0)]
     busy: f64,
-    /// Ratio of the busiest second of an hour to the mean
+    /// Ratio of the busiest second of an hour to the hourly mean
     #[arg(long, value_name = "FACTOR", requires = "threats", default_value_t = 3.0)]
     peak: f64,
 }
@@ -82,11 +82,11 @@ impl Seen {
         Ok(Wanted { region, source, class: self.class.clone(), until: until.transpose()? })
     }
 
-    /// The answer, and the node or state that gave it.
+    /// Fetches the forecasts. Also returns the name of the node or state file that they came from.
     fn ask(&self, wanted: &Wanted) -> Result<(Heard, String)> {
         if let Some(folder) = &self.state {
             let path = crate::paths::state(folder.clone());
-            // A store that is not there would be made.
+            // Opening the store would create it, so check that it exists first.
             std::fs::metadata(&path).with_context(|| path.display().to_string())?;
             let heard = of_state(&path, wanted).with_context(|| path.display().to_string())?;
             return Ok((heard, path.display().to_string()));
@@ -165,7 +165,7 @@ pub fn run(arguments: &Arguments, rule: &Rule) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// Without classes that are all there is: they are forecast as the whole is.
+/// Removes each class whose series equals the total, since its forecast would be a duplicate.
 fn without_repetition(outlooks: Vec<Outlook>) -> Vec<Outlook> {
     let whole: Vec<(Measure, Series)> = outlooks
         .iter()
@@ -179,7 +179,7 @@ fn without_repetition(outlooks: Vec<Outlook>) -> Vec<Outlook> {
     outlooks.into_iter().filter(|o| !repeats(o)).collect()
 }
 
-/// With the levels that are wanted.
+/// Restricts the forecast's bands to the requested levels, computing any that are missing.
 fn ordered(mut outlook: Outlook, arguments: &Arguments) -> Result<Outlook> {
     let levels: Vec<f64> = arguments.levels.iter().map(|level| level / 100.0).collect();
     if let Some(level) = levels.iter().find(|level| !(**level > 0.0 && **level < 1.0)) {
@@ -187,7 +187,8 @@ fn ordered(mut outlook: Outlook, arguments: &Arguments) -> Result<Outlook> {
     }
     if let Ok(forecast) = &mut outlook.forecast {
         let has = |level: &f64| forecast.bands.iter().any(|band| band.level == *level);
-        // Those that the forecaster watches are adapted; others are as the model has them.
+        // The levels that the forecaster tracks are calibrated online. Other levels come straight
+        // from the model.
         let own = levels.iter().filter(|l| !has(l)).map(|l| forecast.band(*l)).collect::<Vec<_>>();
         forecast.bands.retain(|band| levels.contains(&band.level));
         forecast.bands.extend(own);
@@ -210,7 +211,7 @@ fn nothing(wanted: &Wanted, who: &str) -> String {
     )
 }
 
-/// What the needs are calculated from.
+/// Describes the inputs of the capacity calculation.
 fn basis(seen: &Seen, costs: &Costs, measured: (Option<f64>, Option<f64>)) -> String {
     let source = |given: Option<f64>, measured: Option<f64>, how: &'static str| match given {
         Some(_) => "given",

@@ -1,4 +1,5 @@
-//! `watchfire learning month`: what Watchfire tells on each day of a made-up month.
+//! `watchfire learning month`: simulates a month of traffic and prints the findings and retraining
+//! of each day.
 
 use crate::prompt::{Output, Printed};
 use anyhow::{Result, anyhow};
@@ -13,23 +14,23 @@ use traffic::month::DAYS;
 
 #[derive(Args)]
 pub struct Month {
-    /// Seed of the traffic
+    /// Random seed for the traffic
     #[arg(long, default_value_t = 1)]
     seed: u64,
-    /// End after so many days
+    /// Number of days to simulate
     #[arg(long, default_value_t = DAYS)]
     #[arg(value_parser = value_parser!(u32).range(1..=i64::from(DAYS)))]
     days: u32,
-    /// Budget of false verdicts
+    /// False positive budget
     #[arg(long, default_value = "10/million", value_name = "RATE")]
     budget: Budget,
     /// Give each finding its true label at the end of its day
     #[arg(long)]
     labels: bool,
-    /// Learn no more after this day, to compare
+    /// Stop retraining after this day, for comparison
     #[arg(long, default_value_t = DAYS, value_name = "DAY")]
     until: u32,
-    /// Trials of the tuner in each cycle
+    /// Hyperparameter tuning trials per cycle
     #[arg(long, default_value_t = 0)]
     trials: u32,
     #[command(flatten)]

@@ -1,4 +1,4 @@
-//! Cases as they stand in files: ours beside the rules, and those of SigmaHQ's regression tests.
+//! Parses rule test cases: Watchfire's own files next to the rules, and SigmaHQ's regression tests.
 
 use anyhow::{Context, Result, bail};
 use detection::rules::pack::CASES_SUFFIX;
@@ -8,56 +8,57 @@ use serde_json::{Map, Value};
 use std::path::{Path, PathBuf};
 use threat::SourceId;
 
-/// Names of SigmaHQ's files that describe a regression test.
+/// Name of the SigmaHQ files that describe a regression test.
 const INFO: &str = "info.yml";
 
-/// Seconds since the epoch at which records that have no time begin: 2026-01-01.
+/// Unix time assigned to the first record that lacks a timestamp: 2026-01-01.
 const BEGIN: i64 = 1_767_225_600;
 
-/// Records of a case, at most: ten times what the largest shipped correlation counts.
+/// Maximum records per case: ten times the count of the largest built-in correlation.
 const RECORDS: u64 = 100_000;
 
-/// Names under which formats look for the time of a record.
+/// Field names under which the parsers look for a record's timestamp.
 const TIMES: [&str; 2] = ["timestamp", "ts"];
 
-/// What a rule is to do with records.
+/// The expected behavior of a rule on a case's records.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Expected {
     Fires,
-    /// So many times.
+    /// The rule fires exactly this many times.
     Counted(usize),
     Quiet,
 }
 
-/// Where records are.
+/// The source of a case's records.
 #[derive(Debug)]
 pub enum Records {
     Text(String),
     File(PathBuf),
 }
 
-/// One case of one rule.
+/// A test case for one rule.
 #[derive(Debug)]
 pub struct Case {
-    /// The file that has it.
+    /// The file that defines the case.
     pub file: String,
-    /// Which of the file's cases it is, such as `fires 2`.
+    /// The name of the case within its file, such as `fires 2`.
     pub name: String,
-    /// The rule's title or id.
+    /// The rule's title or ID.
     pub rule: String,
     pub expected: Expected,
     pub records: Records,
-    /// The rule may be missing: regression tests come for more rules than are at hand.
+    /// Whether the rule may be missing. SigmaHQ's regression tests can cover more rules than are
+    /// loaded.
     pub foreign: bool,
 }
 
-/// Whether a YAML file, given by name and text, holds cases and no rules.
+/// Returns whether a YAML file, given as name and text, contains test cases rather than rules.
 pub fn is_cases((name, text): &(String, String)) -> bool {
     let info = || Path::new(name).file_name().is_some_and(|n| n == INFO);
     name.ends_with(CASES_SUFFIX) || (info() && text.contains("regression_tests_info:"))
 }
 
-/// The cases of a file.
+/// Parses the cases in a file.
 pub fn read(file: &str, text: &str) -> Result<Vec<Case>> {
     let read = if file.ends_with(CASES_SUFFIX) { ours(file, text) } else { regression(file, text) };
     read.with_context(|| file.to_owned())
@@ -96,7 +97,7 @@ fn ours(file: &str, text: &str) -> Result<Vec<Case>> {
     Ok(cases)
 }
 
-/// An item as the log that it stands for.
+/// Expands a case item into log text.
 fn log(item: &Value) -> Result<String> {
     let single = std::slice::from_ref(item);
     let (mut text, mut count) = (String::new(), 0);
@@ -132,7 +133,7 @@ fn log(item: &Value) -> Result<String> {
     Ok(text)
 }
 
-/// The name under which a record without a time needs one.
+/// Returns the field in which `record` needs a timestamp, or `None` if it does not lack one.
 fn lacking_time(record: &Map<String, Value>) -> Option<&'static str> {
     let lacks = |record: &Map<String, Value>| {
         let mut decoder = Decoder::new(SourceId(0), Options::default());
@@ -175,8 +176,8 @@ fn regression(file: &str, text: &str) -> Result<Vec<Case>> {
     let folder = Path::new(file).parent().unwrap_or(Path::new("."));
     let mut cases = Vec::new();
     for test in &info.regression_tests_info {
-        // The path counts from the root of SigmaHQ's repository; the log lies beside the file. Who
-        // took only the texts has it as JSON.
+        // The path is relative to SigmaHQ's repository root, but the log is next to this file. A
+        // text-only checkout has just the JSON version.
         let named = folder.join(Path::new(&test.path).file_name().context("`path` names a file")?);
         let log = [named.clone(), named.with_extension("json")].into_iter().find(|p| p.is_file());
         let log = log.with_context(|| format!("{} is missing", named.display()))?;

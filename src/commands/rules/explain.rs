@@ -1,4 +1,5 @@
-//! `watchfire rules explain`: what a rule matches in a log, or why it matches nothing.
+//! `watchfire rules explain`: shows the records that a rule matches in a log, or the reason that it
+//! matches none.
 
 use super::library::Library;
 use super::replay::Replay;
@@ -19,7 +20,6 @@ use std::process::ExitCode;
 use text::time;
 use threat::{Event, RuleHit};
 
-/// What the help ends with.
 const AFTER: &str = "\
 Tells which records match; else takes the record that comes closest and tells what of it is
 otherwise than the rule asks: its log source, each field with its value, and the condition.
@@ -28,25 +28,26 @@ Examples:
   watchfire rules explain 'Service installed from a temporary folder' System.evtx
   watchfire rules explain 3f2a9c1e-5d1f-4c55-9d6f-0d7f3c1c7a10 --rules my-rules/ auth.log";
 
-/// Matching records that are told; the rest is counted.
+/// Maximum matching records shown. The rest are counted.
 const TOLD: usize = 10;
 
-/// Characters of a record that are told.
+/// Maximum characters shown of a record.
 const EXCERPT: usize = 400;
 
-/// How alike the name of a field must be to one that a record has, to be taken for a misspelling.
+/// Jaro-Winkler similarity from which a field name counts as a likely misspelling of one in the
+/// record.
 const ALIKE: f64 = 0.8;
 
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Id or title of the rule, or a part of its title
+    /// Rule ID, title, or part of the title
     #[arg(value_name = "RULE")]
     rule: String,
-    /// Logs to read, as of `detect`
+    /// Logs to read, as for `detect`
     #[arg(value_name = "LOG", required = true)]
     logs: Vec<PathBuf>,
-    /// Additional Sigma rules: .yml files or folders of them
+    /// Additional Sigma rules: .yml files or directories
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]
@@ -58,7 +59,7 @@ pub struct Arguments {
     json: bool,
 }
 
-/// A record, for a reader.
+/// A log record prepared for display.
 #[derive(Serialize)]
 struct Record {
     log: String,
@@ -68,7 +69,7 @@ struct Record {
     fields: Vec<(String, String)>,
 }
 
-/// A record that came closer than all before it.
+/// The record that has come closest to matching so far.
 struct Closest {
     closeness: f32,
     log: String,
@@ -77,7 +78,7 @@ struct Closest {
     raw: Vec<u8>,
 }
 
-/// What a log is to a rule.
+/// The results of running one rule over the logs.
 #[derive(Default)]
 struct Seen {
     records: u64,
@@ -85,7 +86,7 @@ struct Seen {
     matches: u64,
     first: Vec<Record>,
     closest: Option<Closest>,
-    /// Matches of the rules that a correlation counts.
+    /// Match counts by rule ID, used for the rules that a correlation counts.
     counted: BTreeMap<String, u64>,
 }
 
@@ -147,7 +148,7 @@ pub fn run(arguments: &Arguments) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// What matches, and how much of what a correlation counts.
+/// Prints the matching records and, for a correlation, the match counts of its rules.
 fn tell(seen: &Seen, counted: &[(String, String)]) {
     println!("{} records read, {} match", seen.records, seen.matches);
     seen.first.iter().for_each(show);
@@ -232,7 +233,7 @@ fn show(record: &Record) {
     }
 }
 
-/// Why the closest record does not match.
+/// Prints the reasons that the closest record does not match.
 fn why(seen: &Seen, record: &Record, told: &Told, fields: &[String]) {
     let mark = |holds| if holds { "ok" } else { "NO" };
     println!("{} are of the log source {}", seen.of_source, told.source);
@@ -262,7 +263,8 @@ fn why(seen: &Seen, record: &Record, told: &Told, fields: &[String]) {
     }
 }
 
-/// What the record has in the place of what is asked for.
+/// Describes the record's actual value for the field that `item` tests, suggesting similar field
+/// names if it is absent.
 fn there(item: &Item, fields: &[String]) -> Option<String> {
     let name = item.field.as_ref()?;
     if let Some(value) = &item.value {

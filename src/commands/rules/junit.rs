@@ -1,14 +1,14 @@
-//! Results of cases as JUnit XML, which build servers show.
+//! Writes rule test results as JUnit XML for CI servers.
 
 use super::test::Outcome;
 use maud::{PreEscaped, html};
 
-/// What XML can say: no control characters, escaped or not.
+/// Replaces control characters, which XML forbids even when escaped.
 fn plain(text: &str) -> String {
     text.replace(|c: char| c.is_control() && !matches!(c, '\n' | '\t'), "\u{fffd}")
 }
 
-/// The whole file.
+/// Renders the XML document.
 pub fn page(outcomes: &[Outcome]) -> String {
     let failures = outcomes.iter().filter(|o| o.failure.is_some()).count();
     let skipped = outcomes.iter().filter(|o| o.rule.is_none() && o.failure.is_none()).count();

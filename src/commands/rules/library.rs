@@ -1,4 +1,4 @@
-//! All rules that are at hand, with the text that they were loaded from.
+//! The available rules, together with the text that they were loaded from.
 
 use super::is_cases;
 use super::shelf::Shelf;
@@ -9,31 +9,31 @@ use detection::rules::{LoadProblem, RuleInfo, RuleSet};
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-/// Titles that are told where several fit.
+/// Maximum titles listed when a name is ambiguous.
 const TOLD: usize = 5;
 
-/// What the shipped rules are from.
+/// The source name of the built-in rules.
 const SHIPPED: &str = "shipped";
 
-/// Begins the names of files that were added.
+/// Prefix of the file names of added rules.
 const ADDED: &str = "added:";
 
 pub struct Library {
     pub rules: RuleSet,
-    /// Ids of those that are off; `rules` has them too.
+    /// IDs of the disabled rules. After [`Self::load`], `rules` still contains them.
     pub off: BTreeSet<String>,
     files: Vec<(String, String)>,
 }
 
 impl Library {
-    /// The shipped rules if `pack`, those that were added to a state folder, and those of files and
-    /// folders.
+    /// Loads the built-in rules if `built_in` is set, the rules added to the state directory, and
+    /// the rules in `rule_paths`.
     pub fn load(named: &[PathBuf], pack: bool, state: Option<PathBuf>) -> Result<Self> {
         Self::of(named, pack, Shelf::open(state)?, RuleSet::whole)
     }
 
-    /// As [`Self::load`], without those that are off. Nothing is loaded before it is needed, if
-    /// there are only shipped rules.
+    /// Like [`Self::load`], but omits disabled rules. If there are only built-in rules, they are
+    /// loaded lazily.
     pub fn in_use(named: &[PathBuf], pack: bool, shelf: Shelf) -> Result<Self> {
         let load = if shelf.off.is_empty() { RuleSet::load } else { RuleSet::whole };
         let it = Self::of(named, pack, shelf, load)?;
@@ -51,23 +51,23 @@ impl Library {
         let added = shelf.files().map(|(name, text)| (format!("{ADDED}{name}"), text));
         let files: Vec<(String, String)> = added.chain(given).collect();
         let (rules, mut problems) = load(pack, &files);
-        // What is wrong with added rules was told when they were added.
+        // Problems with added rules were reported when the rules were added.
         problems.retain(|problem| !problem.file.starts_with(ADDED));
         paths::tell(&problems);
         Ok(Self { rules, off: shelf.off, files })
     }
 
-    /// With hits of all rules, also of those that only feed correlations.
+    /// Makes every rule report its hits, including rules that only feed correlations.
     pub fn all_speak(self) -> Self {
         Self { rules: self.rules.all_speak(), ..self }
     }
 
-    /// Whether rules were added.
+    /// Returns whether any rules come from an added source.
     pub fn has_added(&self) -> bool {
         self.files.iter().any(|(name, _)| name.starts_with(ADDED))
     }
 
-    /// What a rule is from: `shipped`, the name of what was added, or its file.
+    /// Returns a rule's origin: `shipped`, the name of an added source, or its file.
     pub fn source<'a>(&'a self, rule: &RuleInfo<'a>) -> &'a str {
         match rule.file.strip_prefix(ADDED).and_then(|file| file.split_once('/')) {
             Some((source, _)) => source,
@@ -76,20 +76,21 @@ impl Library {
         }
     }
 
-    /// Whether a correlation counts the rule.
+    /// Returns whether any correlation counts the rule.
     pub fn is_counted(&self, id: &str) -> bool {
         let mut correlations = self.rules.rules().filter(|rule| rule.correlation);
         correlations.any(|it| self.rules.counted(it.id).any(|rule| rule.id == id))
     }
 
-    /// The text of a file that rules were loaded from.
+    /// Returns the text of a loaded rule file.
     pub fn text(&self, file: &str) -> &str {
         let given = self.files.iter().map(|(name, text)| (name.as_str(), text.as_str()));
         let mut all = given.chain(PACK.iter().copied());
         all.find(|(name, _)| *name == file).map_or("", |(_, text)| text)
     }
 
-    /// The rule with this id or title, or the only one with this in its title.
+    /// Finds the rule with this exact ID or title, or else the only rule whose title contains
+    /// `query`.
     pub fn find(&self, named: &str) -> Result<RuleInfo<'_>> {
         if let Some(rule) = self.rules.rules().find(|r| r.id == named || r.title == named) {
             return Ok(rule);

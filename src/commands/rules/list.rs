@@ -1,4 +1,4 @@
-//! `watchfire rules list`: all rules at hand.
+//! `watchfire rules list`: lists the available rules.
 
 use super::library::Library;
 use crate::documents::Whose;
@@ -12,7 +12,6 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 use threat::Severity;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Examples:
   watchfire rules list --level high          those of level high and critical
@@ -23,22 +22,22 @@ Examples:
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// A part of the title
+    /// Only rules whose title contains this text
     #[arg(value_name = "TEXT")]
     text: Option<String>,
-    /// Only of this level or above: informational, low, medium, high or critical
+    /// Only rules of this level or above: informational, low, medium, high or critical
     #[arg(long, value_parser = crate::commands::detect::severity)]
     level: Option<Severity>,
-    /// Only of this ATT&CK technique, such as T1003
+    /// Only rules for this ATT&CK technique, such as T1003
     #[arg(long)]
     technique: Option<String>,
-    /// Only of this source: `shipped`, or the name that it was added under
+    /// Only rules from this source: `shipped`, or the name of an added source
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
-    /// Only those that are off
+    /// Only disabled rules
     #[arg(long)]
     off: bool,
-    /// Additional Sigma rules: .yml files or folders of them
+    /// Additional Sigma rules: .yml files or directories
     #[arg(long, value_name = "PATH")]
     rules: Vec<PathBuf>,
     #[command(flatten)]

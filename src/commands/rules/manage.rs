@@ -1,4 +1,5 @@
-//! `watchfire rules add`, `update`, `remove`, `on` and `off`: what the state folder has of rules.
+//! `watchfire rules add`, `update`, `remove`, `on` and `off`: edits the rule sources and disabled
+//! rules in a state directory.
 
 use super::library::Library;
 use super::shelf::{Shelf, Source};
@@ -11,18 +12,18 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
-/// Titles of rules that are told of an update.
+/// Maximum rule titles listed per kind of change in an update.
 const TOLD: usize = 20;
 
 #[derive(Args)]
 pub struct Add {
-    /// A folder, a zip archive as SigmaHQ releases them, or an https address of one
+    /// A directory, a zip archive such as a SigmaHQ release, or the HTTPS URL of an archive
     #[arg(value_name = "SOURCE")]
     source: String,
-    /// What to call it [default: the name of the folder or archive]
+    /// Name for the source [default: the name of the directory or archive]
     #[arg(long)]
     name: Option<String>,
-    /// Licence of the rules that name none
+    /// License for rules that do not specify one
     #[arg(long, value_name = "TEXT")]
     license: Option<String>,
     #[command(flatten)]
@@ -31,7 +32,7 @@ pub struct Add {
 
 #[derive(Args)]
 pub struct Update {
-    /// Names of sources [default: all]
+    /// Names of the sources [default: all]
     #[arg(value_name = "NAME")]
     names: Vec<String>,
     #[command(flatten)]
@@ -49,7 +50,7 @@ pub struct Remove {
 
 #[derive(Args)]
 pub struct Switch {
-    /// Id or title of the rule, or a part of its title
+    /// Rule ID, title, or part of the title
     #[arg(value_name = "RULE")]
     rule: String,
     #[command(flatten)]
@@ -69,7 +70,7 @@ fn add_to(it: &Add, state: Option<PathBuf>) -> Result<ExitCode> {
     if shelf.sources.contains_key(&name) {
         bail!("{name} was added before: `watchfire rules update {name}` reads it again");
     }
-    // What is fetched later is found from any folder.
+    // Store an absolute path, so that `update` works from any directory.
     let from = match it.source.contains("://") {
         true => it.source.clone(),
         false => {
@@ -85,14 +86,14 @@ fn add_to(it: &Add, state: Option<PathBuf>) -> Result<ExitCode> {
     Ok(ExitCode::SUCCESS)
 }
 
-/// The last part of a path or an address, without its ending.
+/// Returns the last segment of a path or URL, without its extension.
 fn name_of(source: &str) -> Option<String> {
     let last = source.trim_end_matches('/').rsplit('/').next()?;
     let stem = Path::new(last).file_stem()?.to_str()?;
     (!matches!(stem, "" | "." | "..")).then(|| stem.to_owned())
 }
 
-/// How many rules there are, and what of them cannot be used; fails when that is all.
+/// Prints the number of rules in a source and any problems. Fails if no rule is usable.
 fn tell(name: &str, source: &Source) -> Result<()> {
     let files: Vec<(String, String)> = source.texts(name).collect();
     let (set, problems) = RuleSet::load(false, &files);
@@ -109,7 +110,7 @@ fn tell(name: &str, source: &Source) -> Result<()> {
     Ok(())
 }
 
-/// Title and text of rules by id, or by title.
+/// The title and text of each rule, keyed by ID or, failing that, by title.
 type Rules<'t> = BTreeMap<String, (String, &'t str)>;
 
 fn rules(source: &Source) -> Rules<'_> {
@@ -146,13 +147,13 @@ fn update_in(it: &Update, state: Option<PathBuf>) -> Result<ExitCode> {
         tell(name, &new).with_context(kept)?;
         tell_changes(&rules(old), &rules(&new));
         shelf.sources.insert(name.clone(), new);
-        // Each by itself: the next may fail.
+        // Save after each source, because the next one may fail.
         shelf.save()?;
     }
     Ok(ExitCode::SUCCESS)
 }
 
-/// Which rules are new, changed and gone.
+/// Prints the new, changed and removed rules.
 fn tell_changes(before: &Rules<'_>, after: &Rules<'_>) {
     let titles = |of: &Rules<'_>, is: &dyn Fn(&str, &str) -> bool| {
         let chosen = of.iter().filter(|(id, (_, text))| is(id, text));

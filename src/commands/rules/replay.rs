@@ -1,4 +1,5 @@
-//! Records through what `detect` does up to the rules: decoding, windows, matching, correlations.
+//! Runs records through the stages of `detect` that rules depend on: decoding, windows, matching
+//! and correlation.
 
 use detection::engine::matches;
 use detection::features::{Featurizer, Limits, Surroundings};
@@ -8,13 +9,13 @@ use intake::{Decoder, Options, Quarantine};
 use std::sync::Arc;
 use threat::{RuleHit, SourceId};
 
-/// Entities whose windows are remembered, as of a node with one shard.
+/// Shard count used for the entity limits, so that they match those of a single-shard node.
 const SHARDS: usize = 1;
 
-/// Takes each event with what it matched, correlations that fired with it included.
+/// A callback that receives each event with its rule hits, including correlations that fired on it.
 pub type Each<'e> = &'e mut dyn FnMut(&EventView<'_>, Vec<RuleHit>);
 
-/// One log on its way through the rules.
+/// The state of one log's replay through the rules.
 pub struct Replay<'r> {
     rules: &'r RuleSet,
     decoder: Decoder,
@@ -24,7 +25,6 @@ pub struct Replay<'r> {
 }
 
 impl<'r> Replay<'r> {
-    /// Nothing was read yet.
     pub fn new(rules: &'r RuleSet, options: Options) -> Self {
         Self {
             rules,
@@ -35,13 +35,13 @@ impl<'r> Replay<'r> {
         }
     }
 
-    /// Takes the next bytes of the log.
+    /// Processes the next bytes of the log.
     pub fn push(&mut self, bytes: &[u8], each: Each<'_>) {
         self.decoder.push(bytes);
         self.judge(false, each);
     }
 
-    /// Takes a whole log, whatever it is packed in.
+    /// Processes a whole log, decompressing it if necessary.
     pub fn read(&mut self, place: &Place, each: Each<'_>) -> Result<(), ReadError> {
         let mut source = ByteSource::open(place)?;
         let mut chunk = Vec::new();
@@ -52,7 +52,7 @@ impl<'r> Replay<'r> {
         Ok(())
     }
 
-    /// The log has ended. Gives back what of it could not be read.
+    /// Processes any buffered input and returns the records that could not be parsed.
     pub fn finish(mut self, each: Each<'_>) -> Quarantine {
         self.decoder.finish();
         self.judge(true, each);

@@ -1,4 +1,4 @@
-//! Rules that were added, and which are off: one file of the state folder.
+//! Persists the added rule sources and the disabled rules in one file of the state directory.
 
 use super::source;
 use anyhow::{Context, Result, bail};
@@ -7,42 +7,41 @@ use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 
-/// Name of the file.
 const FILE: &str = "rules.json";
 
-/// How the file is written; a program that knows no more than an older one must not change it.
+/// File format version. A release that supports only an older version must not modify the file.
 const FORMAT: u32 = 1;
 
-/// What was added, by name, and what is off.
+/// The added rule sources by name, and the disabled rules.
 #[derive(Default, Serialize, Deserialize)]
 pub struct Shelf {
     format: u32,
     pub sources: BTreeMap<String, Source>,
-    /// Ids of rules, shipped ones too.
+    /// IDs of the disabled rules, including built-in ones.
     pub off: BTreeSet<String>,
     #[serde(skip)]
     path: PathBuf,
 }
 
-/// Rules from one place.
+/// The rules fetched from one source.
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Source {
-    /// A folder, an archive or an address.
+    /// A directory, an archive or a URL.
     pub from: String,
-    /// The licence of rules that name none.
+    /// The license for rules that do not specify one.
     pub license: String,
-    /// Texts by path within it.
+    /// File contents by path within the source.
     pub files: BTreeMap<String, String>,
 }
 
 impl Source {
-    /// Reads a folder, an archive or an address.
+    /// Reads a directory, an archive or a URL.
     pub fn read(from: &str, license: &str) -> Result<Self> {
         let files = source::read(from)?;
         Ok(Self { from: from.to_owned(), license: license.to_owned(), files })
     }
 
-    /// Its files as rules are loaded from them.
+    /// Returns the name and text of each file, with the default license applied.
     pub fn texts(&self, name: &str) -> impl Iterator<Item = (String, String)> {
         let license = &self.license;
         self.files
@@ -51,7 +50,7 @@ impl Source {
     }
 }
 
-/// Rules with the licence of their source, where they name none.
+/// Adds `license` to the rules in `text`, unless the file already specifies one.
 fn licensed(text: &str, license: &str) -> String {
     if text.lines().any(|line| line.starts_with("license:")) {
         return text.to_owned();
@@ -64,7 +63,8 @@ fn licensed(text: &str, license: &str) -> String {
 }
 
 impl Shelf {
-    /// That of a state folder, or of the usual one; empty where nothing was added yet.
+    /// Opens the store in `dir`, or in the default state directory. A missing file gives an empty
+    /// store.
     pub fn open(folder: Option<PathBuf>) -> Result<Self> {
         let path = host::paths::state_dir(folder).join(FILE);
         let read = match std::fs::read(&path) {
@@ -83,19 +83,19 @@ impl Shelf {
         Ok(Self { path, ..shelf })
     }
 
-    /// With what was added to another one, which counts where both have something.
+    /// Merges `other` into this store. `other` wins where both have a source of the same name.
     pub fn and(mut self, other: Self) -> Self {
         self.sources.extend(other.sources);
         self.off.extend(other.off);
         self
     }
 
-    /// Stores it, whole or not at all.
+    /// Writes the store atomically.
     pub fn save(&self) -> Result<()> {
         Ok(write(&self.path, &serde_json::to_vec(self)?, false)?)
     }
 
-    /// All added rule files with their text.
+    /// Returns the name and text of every added rule file.
     pub fn files(&self) -> impl Iterator<Item = (String, String)> {
         self.sources.iter().flat_map(|(name, source)| source.texts(name))
     }

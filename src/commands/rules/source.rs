@@ -1,6 +1,7 @@
-//! Reads rules from a folder, a zip archive as SigmaHQ releases them, or an https address. What
-//! comes from elsewhere may be hostile: everything is limited, and no path of an archive is used
-//! for a file here.
+//! Reads rules from a directory, a zip archive such as a SigmaHQ release, or an HTTPS URL.
+//!
+//! The input is untrusted: all sizes are bounded, and paths in an archive are never used as local
+//! file names.
 
 use crate::paths;
 use anyhow::{Context, Result, bail};
@@ -11,25 +12,24 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 use unpacking::Files;
 
-/// Bytes of an archive. That of all rules of SigmaHQ has four million.
+/// Maximum archive size in bytes. SigmaHQ's full archive is about 4 MB.
 const ARCHIVE_BYTES: u64 = 64 << 20;
 
-/// Bytes of one file; rules have a few thousand.
+/// Maximum file size in bytes. A typical rule has a few kB.
 const FILE_BYTES: usize = 4 << 20;
 
-/// Bytes of all files together: thirty times what SigmaHQ has.
+/// Maximum total size of the files, about thirty times that of SigmaHQ's rules.
 const ALL_BYTES: usize = 256 << 20;
 
-/// Files; SigmaHQ has four thousand.
+/// Maximum number of files. SigmaHQ has about 4,000.
 const FILES: usize = 30_000;
 
-/// How long a download may take.
 const PATIENCE: Duration = Duration::from_secs(120);
 
-/// Redirects that are followed; releases have one or two.
+/// Maximum redirects. Release downloads use one or two.
 const REDIRECTS: u32 = 5;
 
-/// Texts of all rule files by their path in the source.
+/// Returns the text of every rule file, keyed by its path within the source.
 pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
     let files = if let Some((scheme, _)) = from.split_once("://") {
         if scheme != "https" {
@@ -67,7 +67,7 @@ pub fn read(from: &str) -> Result<BTreeMap<String, String>> {
     Ok(rules)
 }
 
-/// Whether a YAML file has Sigma rules that their authors did not take back.
+/// Returns whether a YAML file contains Sigma rules that are neither deprecated nor unsupported.
 fn is_in_use(text: &str) -> bool {
     let has = |start: &[&str]| text.lines().any(|line| start.iter().any(|s| line.starts_with(s)));
     has(&["detection:", "correlation:", "filter:"])
@@ -83,7 +83,7 @@ fn archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, Strin
         if found.len() >= FILES || bytes > ALL_BYTES {
             bail!("more than {FILES} files or {} MB", ALL_BYTES >> 20);
         }
-        // Paths are shown to people.
+        // Paths are displayed to users, so replace control characters.
         let path = path.replace(|c: char| c.is_control(), "\u{fffd}");
         let text = String::from_utf8(content).ok().with_context(|| format!("{path}: not text"))?;
         found.insert(path, text);
@@ -91,7 +91,7 @@ fn archive(archive: impl Read + Send + 'static) -> Result<BTreeMap<String, Strin
     Ok(found)
 }
 
-/// Gets a file over https, with the roots that this machine trusts.
+/// Downloads a file over HTTPS, trusting the system's root certificates.
 fn fetch(address: &str) -> Result<Vec<u8>> {
     let roots = http::roots();
     if roots.is_empty() {

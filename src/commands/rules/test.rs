@@ -1,4 +1,5 @@
-//! `watchfire rules test`: whether rules match what they are about, and nothing else.
+//! `watchfire rules test`: checks that rules match their positive cases and ignore their negative
+//! ones.
 
 use super::cases::{self, Case, Expected, Records, is_cases};
 use super::junit;
@@ -17,7 +18,6 @@ use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 use threat::RuleHit;
 
-/// What the help ends with.
 const AFTER: &str = "\
 Beside a rule file NAME.yml, NAME.cases.yml lists for each rule the records that must match it and
 those that must not:
@@ -40,10 +40,10 @@ Exit codes: 0 all as expected, 1 a case failed or could not be run.";
 #[derive(Args)]
 #[command(after_help = AFTER)]
 pub struct Arguments {
-    /// Folder of rules and cases, or one file of them [default: the shipped rules]
+    /// Directory of rules and cases, or a single file [default: the built-in rules]
     #[arg(value_name = "PATH")]
     path: Option<PathBuf>,
-    /// Rules that are not beside the cases: .yml files or folders of them
+    /// Rules that are not next to the cases: .yml files or directories
     #[arg(long, value_name = "PATH", requires = "path")]
     rules: Vec<PathBuf>,
     /// Write the results as JUnit XML
@@ -54,16 +54,16 @@ pub struct Arguments {
     json: bool,
 }
 
-/// What became of a case.
+/// The result of one test case.
 pub struct Outcome {
     pub case: Case,
-    /// `None`: there is no such rule here, and there need not be.
+    /// The rule's title, or `None` if the rule was not found.
     pub rule: Option<String>,
-    /// Why it failed.
+    /// The failure message, if the case failed.
     pub failure: Option<String>,
 }
 
-/// Rules with what tests them.
+/// A rule set and its test cases.
 struct Suite {
     rules: RuleSet,
     cases: Vec<Case>,
@@ -99,8 +99,8 @@ impl Suite {
         Ok(Self { rules: rules.all_speak(), cases: cases?.into_iter().flatten().collect() })
     }
 
-    /// What lies in a folder. For one file the rules around it are there too: correlations may
-    /// refer to them.
+    /// Loads the rules and cases at `path`. For a single file, the sibling rules are loaded too,
+    /// because correlations may refer to them.
     fn of(path: &Path, more: &[PathBuf]) -> Result<Self> {
         let mut files = paths::yaml(&[path.to_owned()])?;
         if path.is_file() {
@@ -124,12 +124,13 @@ impl Suite {
     }
 }
 
-/// Whether two paths are of one file, `./` or not.
+/// Returns whether two paths are equal, ignoring a leading `./`.
 fn same(a: &str, b: &str) -> bool {
     a.trim_start_matches("./") == b.trim_start_matches("./")
 }
 
-/// The rule that a case is about: of those with this name the one in the file beside it.
+/// Finds the rule that a case tests. If several share the name, prefers the one in the adjacent
+/// rule file.
 fn find<'r>(rules: &'r RuleSet, case: &Case) -> Option<RuleInfo<'r>> {
     let beside = case.file.replace(CASES_SUFFIX, ".yml");
     let named: Vec<_> =
@@ -150,7 +151,7 @@ fn judge(rules: &RuleSet, case: Case) -> Outcome {
     Outcome { case, rule: Some(title), failure }
 }
 
-/// How many events there were, and all that matched.
+/// Replays `records` and returns the number of events and all rule hits.
 fn matched(rules: &RuleSet, records: &Records) -> Result<(usize, Vec<RuleHit>)> {
     let mut replay = Replay::new(rules, Options::default());
     let (mut events, mut hits) = (0, Vec::new());
@@ -169,7 +170,7 @@ fn matched(rules: &RuleSet, records: &Records) -> Result<(usize, Vec<RuleHit>)> 
     Ok((events, hits))
 }
 
-/// What is not as expected.
+/// Returns a failure message if `hits` do not meet the expectation.
 fn contradiction(id: &str, expected: Expected, events: usize, hits: &[RuleHit]) -> Option<String> {
     let (own, others): (Vec<_>, Vec<_>) = hits.iter().partition(|hit| hit.id == id);
     let wrong = match expected {
@@ -191,7 +192,7 @@ fn contradiction(id: &str, expected: Expected, events: usize, hits: &[RuleHit]) 
     Some(format!("{wrong}; {instead} matched instead, of {events} records"))
 }
 
-/// Rules beside cases that none of them fires, or none keeps quiet.
+/// Returns the rules that have a case file but lack a positive or a negative case.
 fn untested<'r>(rules: &'r RuleSet, outcomes: &[Outcome]) -> Vec<(&'r str, &'static str)> {
     let mut tested: BTreeMap<&str, [bool; 2]> = BTreeMap::new();
     for outcome in outcomes.iter().filter(|o| !o.case.foreign) {

@@ -1,5 +1,5 @@
-//! Runs that a node starts for people: they leave the machine to the node, tell it how far they
-//! are, and last no longer than it wants.
+//! Support for simulations that a node starts on behalf of a user. They run at low priority, report
+//! progress to the node, and stop on its request.
 
 use simulations::run::Verdict;
 use std::io::Read as _;
@@ -7,8 +7,9 @@ use std::process::exit;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, AtomicU64, Ordering};
 
-/// Puts this process behind all others. A byte on standard input sets what is returned: no more
-/// seeds are begun, and reports are written. At its end this process ends, as the node has.
+/// Lowers this process's priority and returns a stop flag, which any byte on standard input sets.
+/// No new seeds should start after that, but reports are still written. The process exits when
+/// standard input closes, since the node has then exited.
 pub fn stand_back() -> Arc<AtomicBool> {
     host::usage::stand_back();
     let stop = Arc::new(AtomicBool::new(false));
@@ -23,22 +24,23 @@ pub fn stand_back() -> Arc<AtomicBool> {
     stop
 }
 
-/// The same for what has nothing to finish: it ends as soon as it is told to.
+/// Lowers this process's priority, and exits as soon as standard input yields a byte or closes. For
+/// commands that have nothing to finish.
 pub fn stand_back_and_obey() {
     host::usage::stand_back();
     std::thread::spawn(|| {
-        // Either way nobody waits for it any more.
+        // A byte, end of input and an error all mean that the result is not needed.
         let _told = std::io::stdin().lock().read(&mut [0]).is_ok();
         exit(i32::from(crate::exit::INTERRUPTED));
     });
 }
 
-/// How many seeds ended how.
+/// Seed counts by verdict.
 #[derive(Default)]
 pub struct Tally([AtomicU64; 3]);
 
 impl Tally {
-    /// Counts a seed, and tells all so far as a line of JSON.
+    /// Counts a seed's verdict and prints the running totals as a JSON line.
     pub fn tell(&self, verdict: Verdict) {
         self.0[verdict as usize].fetch_add(1, Ordering::Relaxed);
         let count = |verdict: Verdict| self.0[verdict as usize].load(Ordering::Relaxed);

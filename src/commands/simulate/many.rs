@@ -1,4 +1,4 @@
-//! Many seeds: an experiment, an exploration, the planted bugs.
+//! Commands that run many seeds: `run`, `explore` and `mutants`.
 
 use super::{Explore, Mutants, Output, Run, beside, experiment, one, real};
 use anyhow::{Context, Result, bail};
@@ -19,10 +19,10 @@ use std::time::{Duration, Instant};
 use threat::lock;
 use threat::mutants::Mutant;
 
-/// Reports of runs that failed, at most.
+/// Maximum number of failed runs that get a report.
 const REPORTS: usize = 10;
 
-/// Time between two looks at the limits of an experiment.
+/// Interval between checks of an experiment's stop conditions.
 const LOOK: Duration = Duration::from_millis(100);
 
 pub fn run(arguments: &Run) -> Result<Verdict> {
@@ -48,7 +48,7 @@ pub fn run(arguments: &Run) -> Result<Verdict> {
     Ok(worst)
 }
 
-/// Runs an experiment in its world.
+/// Runs an experiment in its configured world.
 fn within(
     experiment: &Experiment,
     seeds: Seeds,
@@ -81,7 +81,7 @@ pub fn explore(arguments: &Explore) -> Result<Verdict> {
     })
 }
 
-/// What explores a world.
+/// Returns the built-in exploration experiment for `world`.
 fn exploring(world: World) -> Result<Experiment> {
     match world {
         World::Virtual => experiment("explore"),
@@ -90,7 +90,7 @@ fn exploring(world: World) -> Result<Experiment> {
     }
 }
 
-/// Runs, writes reports, and says what came of it.
+/// Runs the seeds, writes the reports and prints the result.
 fn finish(
     experiment: &Experiment,
     seeds: Seeds,
@@ -157,11 +157,11 @@ fn progress(count: u64) -> ProgressBar {
     } else {
         (ProgressBar::new(count), "{bar:30} {pos}/{len} seeds, {per_sec}, {eta} left  {msg}")
     };
-    // The template is right: a test of the command runs it.
+    // The template is valid; a test of this command exercises it.
     bar.with_style(ProgressStyle::with_template(template).unwrap_or(ProgressStyle::default_bar()))
 }
 
-/// Runs with a report: what failed, and the first that passed or said nothing.
+/// Returns the runs that get a report: the failures, and the first passing and inconclusive runs.
 fn reported(campaign: &Campaign) -> impl Iterator<Item = &One> {
     let failures = campaign.failures.values().flat_map(|runs| runs.values()).take(REPORTS);
     failures.chain(campaign.examples.values()).map(|run| &**run)
@@ -217,7 +217,7 @@ pub fn write_one(
     Ok(written)
 }
 
-/// Writes a file.
+/// Writes a file, naming its path in the error.
 pub fn put(path: &Path, text: &str) -> Result<()> {
     std::fs::write(path, text).with_context(|| format!("{} cannot be written", path.display()))
 }
@@ -259,7 +259,7 @@ pub fn as_json(
     })
 }
 
-/// What the report of a run says first.
+/// Summarizes a run as JSON.
 fn in_short(run: &One) -> serde_json::Value {
     let broken = run.broken().map(|(id, finding)| {
         let says = CATALOGUE.iter().find(|i| i.id == id).map_or("", |i| i.says);
@@ -335,7 +335,7 @@ pub fn say(
     }
 }
 
-/// Runs that shrinking may take.
+/// Maximum number of runs that shrinking may use.
 const SHRINKING: u64 = 300;
 
 pub fn mutants(arguments: &Mutants) -> Result<Verdict> {

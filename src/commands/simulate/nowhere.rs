@@ -1,4 +1,4 @@
-//! Where no real nodes can be run: everywhere but on Linux.
+//! Stubs for platforms other than Linux, where experiments with real nodes are unsupported.
 
 use super::Output;
 use anyhow::{Result, bail};

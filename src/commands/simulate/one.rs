@@ -1,4 +1,4 @@
-//! One run: again, step by step, or smaller.
+//! Commands that work on a single run: `replay` and `shrink`.
 
 use super::{Replay, Shrink, beside, many, real};
 use anyhow::{Context, Result, bail};
@@ -72,7 +72,7 @@ pub fn replay(arguments: &Replay) -> Result<Verdict> {
     Ok(run.verdict())
 }
 
-/// The same plan with real nodes once more: what happens is as it happens.
+/// Runs the same plan with real nodes again. The replay is not deterministic.
 fn replay_real(file: &File, arguments: &Replay) -> Result<Verdict> {
     println!(
         "seed {}: running the same plan with real nodes again. This is no exact replay, because \
@@ -102,7 +102,7 @@ fn replay_real(file: &File, arguments: &Replay) -> Result<Verdict> {
     Ok(verdict)
 }
 
-/// The first line of the report's timeline that is another one now.
+/// Prints the first entry of the report's timeline that differs in `run`.
 fn first_difference(file: &File, run: &Run) {
     for line in &file.timeline {
         let now = run.journal.entries.get(line.place);
@@ -125,7 +125,7 @@ fn first_difference(file: &File, run: &Run) {
     }
 }
 
-/// A line about an event.
+/// Formats a journal entry as one line.
 pub fn words(plan: &Plan, entry: &Entry) -> String {
     let who = entry.who.map(|who| name(plan, who)).unwrap_or_default();
     let what = serde_json::to_string(&entry.what).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! Runs with real nodes, one after the other, and what the host can do for them.
+//! Runs experiments with real node processes, one seed at a time, and probes which faults the host
+//! supports.
 
 use super::{Output, Run, many};
 use anyhow::{Context, Result, bail};
@@ -16,7 +17,7 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 use threat::lock;
 
-/// Times of the harness itself, of all runs.
+/// Harness timings and statistics across all runs.
 #[derive(Default)]
 struct Times {
     set_up: Vec<Duration>,
@@ -26,7 +27,7 @@ struct Times {
     kept: Vec<PathBuf>,
 }
 
-/// When runs are given up.
+/// The stop conditions of an experiment, and the limit that was reached.
 struct Limits<'a> {
     stop: &'a Stop,
     began: Instant,
@@ -34,10 +35,10 @@ struct Limits<'a> {
 }
 
 impl Limits<'_> {
-    /// Whether one is passed.
+    /// Returns whether a limit has been exceeded, and records it if so.
     fn reached(&self, memory: u64) -> bool {
         let Some(limit) = self.stop.reached(self.began, Some(memory)) else { return false };
-        // Nothing that holds it can leave it half changed.
+        // Poisoning can be ignored: no holder of the lock can leave the value half-updated.
         *lock(&self.reached) = Some(*limit);
         true
     }
@@ -47,7 +48,7 @@ impl Limits<'_> {
     }
 }
 
-/// Runs seeds until all are, or somebody interrupts.
+/// Runs the seeds in turn until all are done, a limit is reached or the user interrupts.
 pub fn run(
     experiment: &Experiment,
     seeds: Seeds,
@@ -114,7 +115,7 @@ pub fn run(
     Ok(verdict)
 }
 
-/// Runs a report's plan once more.
+/// Runs a report's plan again.
 pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Result<One> {
     let older = older.as_deref().map(program).transpose()?;
     let never = Limits { stop: &Stop::default(), began: Instant::now(), reached: Mutex::default() };
@@ -122,13 +123,14 @@ pub fn again(plan: &Plan, experiment: &Experiment, older: Option<PathBuf>) -> Re
     Ok(judged(plan, experiment, ran, &mut Times::default()))
 }
 
-/// Set once somebody wants the program to end.
+/// Returns a flag that is set when a stop signal arrives.
 fn interrupted() -> Arc<AtomicBool> {
     let stop = Arc::new(AtomicBool::new(false));
     let own = Arc::clone(&stop);
     std::thread::spawn(move || {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-        // Without a runtime the signal ends this process, and all that it started with it.
+        // Without a runtime, the signal's default action ends this process, and its children with
+        // it.
         if let Ok(runtime) = runtime
             && runtime.block_on(crate::commands::detect::stop_signal()).is_ok()
         {
@@ -138,7 +140,7 @@ fn interrupted() -> Arc<AtomicBool> {
     stop
 }
 
-/// Where a program is, from wherever it is started.
+/// Resolves a program's path to an absolute one, so that it works from any directory.
 fn program(path: &Path) -> Result<PathBuf> {
     path.canonicalize().with_context(|| format!("--upgrade-from: {}", path.display()))
 }
@@ -186,7 +188,7 @@ fn judged(plan: &Plan, experiment: &Experiment, ran: Ran, times: &mut Times) -> 
     One::judge(plan, experiment, ran.outcome)
 }
 
-/// Keeps what a run left, unless it passed.
+/// Keeps a run's directory, unless the run passed.
 fn keep(folder: PathBuf, verdict: Verdict, times: &mut Times) -> Result<()> {
     if verdict == Verdict::Pass {
         std::fs::remove_dir_all(&folder)
@@ -235,7 +237,7 @@ pub fn probe(json: bool) -> Result<Verdict> {
     Ok(Verdict::Pass)
 }
 
-/// Refuses to make a smaller plan of a run of real nodes.
+/// Always fails, because runs with real nodes cannot be shrunk.
 pub fn no_shrinking() -> Result<Verdict> {
     bail!(
         "runs of real nodes are not shrunk, because they cannot be replayed exactly. Run the \

@@ -1,4 +1,4 @@
-//! Threats as text.
+//! Formats findings as text.
 
 use node::bootstrap::{Record, Stamp};
 use pipeline::findings::view::{classification, level, status, voters};
@@ -9,17 +9,17 @@ use text::{cut, number, span, time, value, visible};
 use threat::Example;
 use threat::evidence::matched_rules;
 
-/// Characters of an example.
+/// Maximum characters of an example's summary.
 const EXAMPLE: usize = 200;
 
-/// Characters of an entity in a list.
+/// Maximum characters of an entity in a list.
 const ENTITY: usize = 28;
 
-/// The heading of a list.
+/// The header line of a list.
 pub const HEADING: &str = "id            severity       status       verdicts  last seen  \
      \x20          entity                        class";
 
-/// A threat in a line of a list.
+/// Formats a finding as one line of a list.
 pub fn line(r: &Record) -> String {
     let label = r.handling().and_then(|h| h.classification.get()).copied().flatten();
     let label = label.map_or_else(String::new, |l| format!(" ({})", classification(Some(l))));
@@ -35,7 +35,7 @@ pub fn line(r: &Record) -> String {
     )
 }
 
-/// All that is known of a threat.
+/// Formats all details of a finding.
 pub fn whole(r: &Record, examples: &[Example]) -> String {
     let mut out = String::new();
     let mut row = |key: &str, text: String| _ = writeln!(out, "{key:15} {text}");

@@ -10,15 +10,16 @@ use std::sync::Arc;
 use std::time::{Duration, Instant};
 use tokio::process::Child;
 
-/// How long all nodes may take to become members.
+/// Time allowed for all nodes to become members.
 const READY_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How long a working cluster must lack a node that has an id before that node counts as removed.
-/// A node that was interrupted during its first start asks to be admitted every second.
+/// Time for which a working cluster must lack a node with an ID before that node counts as removed.
+/// A node that was interrupted during its first start requests admission every second.
 const REMOVED_AFTER: Duration = Duration::from_secs(4);
 
 /// Waits until every running node is a member, and stops nodes that were removed. A resumed cluster
-/// continues without nodes that ended or are not ready: the others may be needed to repair them.
+/// continues without nodes that exited or are not ready, because the others may be needed to repair
+/// them.
 pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child]) -> Result<()> {
     let fabric = Arc::new(operator(&directory.join("operator.toml"))?.0);
     let is_fresh = !nodes.iter().any(|node| node.has_state);
@@ -27,14 +28,14 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
         note_ended(directory, is_fresh, nodes, children)?;
         let (mut ready, mut waiting) = (Vec::new(), Vec::new());
         for (at, node) in nodes.iter().enumerate().filter(|(_, node)| node.is_running) {
-            // Each node is asked directly: a removed one has an outdated list of members.
+            // Query each node directly, because a removed node has an outdated member list.
             let status = Cluster::of(Arc::clone(&fabric), vec![node.address.clone()]).first().await;
             match status {
                 Ok((_, status)) if is_ready(&status, nodes) => ready.push((at, status)),
                 _ => waiting.push(at),
             }
         }
-        // A removed node may never have learned of its removal, and believe that it is ready.
+        // A removed node may be unaware of its removal and still report that it is ready.
         let newest = ready.iter().map(|(_, status)| status).max_by_key(|status| status.applied);
         let is_member = |name: &str| {
             newest.is_some_and(|status| status.members.values().any(|member| member.name == name))
@@ -68,8 +69,8 @@ pub async fn wait(directory: &Path, nodes: &mut [Planned], children: &mut [Child
     }
 }
 
-/// Returns whether a node has a quorum and sees every running new node admitted, with its vote.
-/// Older members have the votes that the operator left them.
+/// Returns whether a node has a quorum and sees every running new node admitted, as a voter if so
+/// planned. Existing members keep the role that the operator gave them.
 fn is_ready(status: &NodeStatus, nodes: &[Planned]) -> bool {
     let has_joined = |node: &Planned| {
         status.members.iter().any(|(id, member)| {
@@ -83,7 +84,7 @@ fn is_ready(status: &NodeStatus, nodes: &[Planned]) -> bool {
     status.durable && is_admitted && new.all(has_joined)
 }
 
-/// Notes the nodes whose process ended. Fails if that leaves no cluster.
+/// Marks the nodes whose process has exited. Fails if that leaves no cluster.
 fn note_ended(
     directory: &Path,
     is_fresh: bool,
@@ -106,7 +107,7 @@ fn note_ended(
     Ok(())
 }
 
-/// Stops a removed node, which would otherwise answer commands with outdated state.
+/// Stops a removed node, which would otherwise respond to commands with stale state.
 async fn stop_removed(node: &mut Planned, child: &mut Child) -> Result<()> {
     let (name, data) = (&node.name, node.data.display());
     println!("{name} was removed from the cluster and is stopped. To add it again, delete {data}");

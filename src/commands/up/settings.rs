@@ -10,13 +10,14 @@ use std::path::{Path, PathBuf};
 use toml::de::DeTable;
 use toml::{Table, Value};
 
-/// Records, by file name, the values that the options of the previous run stood for.
+/// The file that records, for each configuration file, the values derived from the previous run's
+/// options.
 const RECORD: &str = ".up-options";
 
-/// The top-level keys that follow from the options.
+/// The top-level keys that are derived from the options.
 const KEYS: [&str; 6] = ["listen", "seeds", "votes", "profile", "wan_ms", "nodes"];
 
-/// The configuration files in the directory of a cluster.
+/// The configuration files in a cluster's directory.
 pub struct Settings {
     directory: PathBuf,
     record: Table,
@@ -55,12 +56,12 @@ impl Settings {
     }
 }
 
-/// Returns the value of a key. Generated files leave `wan_ms = 0` out.
+/// Returns the value of a key. Generated files omit `wan_ms = 0`.
 fn get(table: &Table, key: &str) -> Option<Value> {
     table.get(key).cloned().or_else(|| (key == "wan_ms").then_some(Value::Integer(0)))
 }
 
-/// Returns the updated text, and a description of each edit of the user that it replaces.
+/// Returns the updated text and a description of each user edit that it overwrites.
 fn merge(known: &str, previous: Option<&Table>, wanted: &Table) -> (String, Vec<String>) {
     let (mut text, mut replaced) = (known.to_owned(), Vec::new());
     // The node reports a syntax error with its position.

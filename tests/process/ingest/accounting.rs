@@ -1,4 +1,5 @@
-//! Received records equal analyzed plus rejected ones, per source, under concurrent senders.
+//! Tests that, for each source, received records equal analyzed plus rejected records under
+//! concurrent senders.
 
 use super::nats::Bus;
 use super::{HEC, LOGS, Site, failure};
@@ -11,12 +12,12 @@ use std::net::TcpStream;
 
 const BATCHES: u64 = 6;
 
-/// The outcomes of the records of one [`batch`].
+/// The expected outcomes for the records of one [`batch`].
 const EXPECTED: [(&str, u64); 5] =
     [("received", 56), ("analyzed", 50), ("malformed", 3), ("oversized", 1), ("unsupported", 2)];
 
-/// Returns 40 current and 10 late logons, 3 malformed lines, an oversized one, and two lines of a
-/// program without a parser.
+/// Returns 40 current and 10 late logons, 3 malformed lines, an oversized line, and 2 lines from a
+/// program that has no parser.
 fn batch(sender: u8, number: u64) -> Vec<String> {
     let address = format!("198.51.100.{sender}");
     let logon = |second: u64| failure(&address, second as u32).trim_end().to_owned();
@@ -28,7 +29,7 @@ fn batch(sender: u8, number: u64) -> Vec<String> {
     current.chain(malformed).chain(other).chain(late).collect()
 }
 
-/// Returns the sum over all nodes of the records of a source that had an outcome.
+/// Returns the number of a source's records with the given outcome, summed over all nodes.
 fn count(all: &[String], source: &str, outcome: &str) -> u64 {
     let series = match outcome {
         "received" | "analyzed" => {

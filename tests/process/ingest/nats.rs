@@ -1,4 +1,4 @@
-//! Messages of a real NATS server count once, whatever it delivers again.
+//! Tests against a real NATS server that redelivered messages are counted once.
 
 use super::{Site, attack, failure};
 use crate::cluster::{ports, until};
@@ -7,7 +7,7 @@ use crate::shippers::{Running, publish};
 use serde_json::{Value, json};
 use std::process::{Command, Stdio};
 
-/// A server with the stream `logs` and the consumer `watchfire`.
+/// A NATS server with the stream `logs` and the consumer `watchfire`.
 pub struct Bus {
     port: u16,
     _server: Running,
@@ -40,7 +40,7 @@ impl Bus {
         Some(bus)
     }
 
-    /// Calls the JetStream API, and waits for the response.
+    /// Calls the JetStream API and waits for the response.
     fn create(&self, subject: &str, body: &Value, what: &str) {
         use std::io::{BufRead as _, BufReader, Write as _};
         let body = body.to_string();

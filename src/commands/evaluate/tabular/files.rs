@@ -1,4 +1,4 @@
-//! Tables from files: cells, and flows where the columns are Zeek's.
+//! Reads tables from files, and decodes them as flows if they have Zeek's columns.
 
 use anyhow::{Context, Result, bail};
 use host::{ByteSource, Place};
@@ -11,24 +11,24 @@ use std::path::Path;
 use std::sync::Arc;
 use threat::{EventBatch, SourceId};
 
-/// Columns by which a table is a flow log.
+/// The columns that identify a table as a flow log.
 const FLOW_COLUMNS: [&str; 4] = ["ts", "id.orig_h", "id.resp_h", "proto"];
 
-/// A file and its cells.
+/// A table file and its parsed cells.
 pub struct Table {
     bytes: Vec<u8>,
     pub sheet: Sheet,
-    /// It is a flow log.
+    /// Whether the table is a flow log.
     pub flows: bool,
 }
 
-/// The events of a flow log, one a row.
+/// The events of a flow log, one per row.
 pub struct Events {
     pub batches: Vec<Arc<EventBatch>>,
 }
 
-/// Reads a table that has a column `label`. Columns are called as in `known`, whichever way the
-/// file writes them.
+/// Reads a table that has the column `label`. Columns that match a name in `known` take that
+/// spelling, however the file spells them.
 pub fn read(path: &Path, label: &str, known: &[String]) -> Result<Table> {
     let named = || path.display().to_string();
     let mut bytes = Vec::new();
@@ -89,8 +89,8 @@ pub fn read(path: &Path, label: &str, known: &[String]) -> Result<Table> {
     Ok(Table { bytes, sheet, flows })
 }
 
-/// A cell as it is learnt from: nothing where there is none, and a number with a point. One that is
-/// infinite stays, so that it is told.
+/// Normalizes a cell for training: missing values become empty, and decimal commas become points.
+/// Infinite values are left as they are, so that they get reported.
 fn value<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> {
     match table.number(&cell) {
         Ok(None) if !cell.parse().is_ok_and(f64::is_infinite) => "".into(),
@@ -99,8 +99,8 @@ fn value<'a>(table: &table::Table, cell: Cow<'a, str>) -> Cow<'a, str> {
     }
 }
 
-/// What the names of columns say of their use: the best of those for the time and for the entity,
-/// and what names one thing each.
+/// Infers the use of each column from its name. The best candidates become the time and entity
+/// columns; other times, identifiers and labels are excluded.
 fn uses(names: &[String]) -> Vec<Use> {
     let roles: Vec<_> = names.iter().map(|n| table::role(n)).collect();
     let best = |wanted: Role| {
@@ -122,7 +122,7 @@ fn uses(names: &[String]) -> Vec<Use> {
     roles.iter().enumerate().map(of).collect()
 }
 
-/// Decodes a flow log as `detect` does. Every row must become a flow.
+/// Decodes a flow log as `detect` does. Fails unless every row yields a flow.
 pub fn events(table: &Table, path: &Path) -> Result<Events> {
     let mut decoder = Decoder::new(SourceId(0), Options::default());
     decoder.push(&table.bytes);
@@ -146,7 +146,7 @@ pub fn events(table: &Table, path: &Path) -> Result<Events> {
     Ok(Events { batches })
 }
 
-/// A cell as CSV.
+/// Quotes a CSV cell if necessary.
 pub fn quoted(cell: &str) -> Cow<'_, str> {
     if cell.contains([',', '"', '\n']) {
         Cow::Owned(format!("\"{}\"", cell.replace('"', "\"\"")))

@@ -1,4 +1,4 @@
-//! The measures of an evaluation as text for a terminal.
+//! Formats evaluation metrics for the terminal.
 
 use detection::detectors::bayes::posterior::{Belief, UNKNOWN};
 use detection::ensemble::REPEAT_LIMIT;
@@ -7,13 +7,14 @@ use learning::evaluation::{Evaluation, Layout, Reasons};
 use std::fmt::Write as _;
 use text::visible;
 
-/// Labels that are listed: the most frequent.
+/// Maximum number of labels listed. The most frequent come first.
 const LABELS: usize = 12;
 
-/// Columns that are named: more are counted.
+/// Maximum number of columns listed by name. The rest are counted.
 const COLUMNS: usize = 12;
 
-/// Which columns are used, and which are not and why; `None` for a flow log.
+/// Lists the feature columns, and the excluded columns with their reasons. `layout` is `None` for a
+/// flow log.
 pub fn columns(layout: Option<&Layout>) -> String {
     let Some(layout) = layout else {
         return "watchfire: a flow log: its features are those of `detect`\n".into();
@@ -29,7 +30,7 @@ pub fn columns(layout: Option<&Layout>) -> String {
     format!("watchfire: features: {used}\nwatchfire: left out: {out}\n")
 }
 
-/// A table of the measures of the ensemble and of each detector.
+/// Formats a table of metrics for the ensemble and each detector.
 pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     let (benign, attacks) = e.rows;
@@ -82,7 +83,7 @@ pub fn summary(e: &Evaluation) -> Result<String, std::fmt::Error> {
     Ok(out)
 }
 
-/// What was measured of the reasons for threat verdicts.
+/// Formats the results of checking the explanations of flagged rows.
 pub fn reasons(r: &Reasons) -> Result<String, std::fmt::Error> {
     let mut out = String::new();
     writeln!(out, "reasons of {} threat verdicts:", r.rows)?;
@@ -97,7 +98,7 @@ pub fn reasons(r: &Reasons) -> Result<String, std::fmt::Error> {
     Ok(out)
 }
 
-/// How many of the attacks that were found got their own label as name.
+/// Reports how many of the detected attacks were classified with their true label.
 pub fn named(names: &[Option<Belief>], labels: &[&str], benign: &str) -> String {
     let found: Vec<(&str, &str)> = names
         .iter()
